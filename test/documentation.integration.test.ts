@@ -1,9 +1,10 @@
 import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { stripTypeScriptTypes } from 'node:module'
 import { dirname, join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
-import { guideProject } from '@quorate/testkit'
+import { childNodeOptions, guideProject } from '@quorate/testkit'
 import t from 'tap'
 import { examplesOf } from '../release/check-packages.ts'
 import { bundlePackage } from './support/bundled-package.ts'
@@ -29,11 +30,12 @@ async function run(
     return await new Promise((resolve) => {
       const child = execFile(
         process.execPath,
-        ['--input-type=module-typescript'],
-        { cwd, env: { ...process.env, TMPDIR: temporary } },
+        ['--input-type=module'],
+        { cwd, env: { ...process.env, NODE_OPTIONS: childNodeOptions, TMPDIR: temporary } },
         (error, stdout, stderr) => resolve({ failed: error !== null, output: stdout + stderr }),
       )
-      child.stdin?.end(program)
+      // Node.js would do the same in the child, but starting its type stripper takes longer than most examples.
+      child.stdin?.end(stripTypeScriptTypes(program))
     })
   } finally {
     await rm(cwd, { recursive: true })

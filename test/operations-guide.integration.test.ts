@@ -3,6 +3,7 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { childNodeOptions } from '@quorate/testkit'
 import t from 'tap'
 import { bundlePackage } from './support/bundled-package.ts'
 
@@ -69,7 +70,7 @@ t.test(
           NODE_COMPILE_CACHE: join(root, 'packages/server/node_modules/.cache/node-compile-cache'),
           ...process.env,
           PATH: `${cwd}:${process.env['PATH']}`,
-          NODE_OPTIONS: '',
+          NODE_OPTIONS: childNodeOptions,
         },
       },
     )

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { guideProject } from '@quorate/testkit'
+import { childNodeOptions, guideProject } from '@quorate/testkit'
 import t from 'tap'
 import { freePort } from '../packages/base/src/testing/index.ts'
 import { bundlePackage } from './support/bundled-package.ts'
@@ -42,7 +42,7 @@ t.test('the guide to security works as it stands, step by step', async (t) => {
   const path = `${cwd}:${join(process.execPath, '..')}:${process.env['PATH']}`
   const { stdout } = await promisify(execFile)('bash', ['-c', script.join('\n')], {
     cwd,
-    env: { ...process.env, PATH: path, NODE_OPTIONS: '' },
+    env: { ...process.env, PATH: path, NODE_OPTIONS: childNodeOptions },
   })
   // What the programs print stands behind them, as a comment.
   const promised = [...guide.matchAll(/^.*console\.log.*\/\/ (.+)$/gm)].map((match) => match[1] ?? '')

@@ -26,8 +26,9 @@ const patterns = [
 const isIntegration = (file: string): boolean => /^(examples|torture)\b|\.integration\.test\.ts$/.test(file)
 /** Unit tests that take more than about five seconds. They belong to the integration suite, so that `pnpm test` stays quick. */
 const isSlow = (file: string): boolean => file.endsWith('.slow.test.ts')
-/** The other files test the whole repository or whole programs. They are the longest, so they start first. */
-const isInPackage = (file: string): boolean => file.startsWith(`packages${sep}`)
+/** The longest files start first: integration tests, and those outside the packages, which test whole programs. */
+const rankOf = (file: string): number =>
+  2 * Number(!isIntegration(file)) + Number(file.startsWith(`packages${sep}`))
 const paths = positionals.map((path) => relative(cwd, resolve(path)))
 const files = globSync(patterns, { cwd, exclude: ['**/node_modules', '**/.tap'] })
   .filter((file) => {
@@ -36,7 +37,7 @@ const files = globSync(patterns, { cwd, exclude: ['**/node_modules', '**/.tap'] 
       values.all === true || (isIntegration(file) || isSlow(file)) === (values.integration === true)
     return isInSuite && (paths.length === 0 || paths.some((path) => file.startsWith(path + sep)))
   })
-  .toSorted((a, b) => Number(isInPackage(a)) - Number(isInPackage(b)) || (a < b ? -1 : 1))
+  .toSorted((a, b) => rankOf(a) - rankOf(b) || (a < b ? -1 : 1))
 if (files.length === 0) {
   console.error(`no test file matches ${positionals.join(' ')}`)
   process.exit(2)
@@ -70,14 +71,11 @@ async function run(file: string): Promise<void> {
 }
 
 const jobs = Number(values.jobs) || availableParallelism()
-const tasksOf = (areIntegration: boolean): (() => Promise<void>)[] =>
-  files.filter((file) => isIntegration(file) === areIntegration).map((file) => () => run(file))
+const tasks = files.map((file) => () => run(file))
 // For a few files, filling the cache costs more than it saves.
 const filling = files.length > 20 ? [() => fillCache(files, { cwd, env, signal: stop.signal })] : []
-// Many tests wait for elections and disks. An integration test may start a dozen processes after such a pause, so only one joins.
-const mayAdd = values.jobs === undefined
-await schedule([...filling, ...tasksOf(false)], { jobs, maxJobs: mayAdd ? 2 * jobs : jobs })
-await schedule(tasksOf(true), { jobs, maxJobs: mayAdd ? jobs + 1 : jobs })
+// Many tests wait for elections and disks.
+await schedule([...filling, ...tasks], { jobs, maxJobs: values.jobs === undefined ? 3 * jobs : jobs })
 if (failedFiles.length > 0)
   console.log(`\nFailed files:\n${failedFiles.map((file) => `  ${file}`).join('\n')}`)
 else rmSync(join(cwd, '.tap', 'fixtures'), { recursive: true, force: true })

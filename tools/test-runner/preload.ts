@@ -2,7 +2,8 @@
  * Loaded before each test file. It halves the time of imports, most of which Node.js spends on resolving the same few hundred
  * modules again and again. The repository's own modules are loaded from their files, unchanged.
  */
-import { registerHooks, type ResolveFnOutput } from 'node:module'
+import { flushCompileCache, registerHooks, type ResolveFnOutput } from 'node:module'
+import { setImmediate } from 'node:timers'
 import { pathToFileURL } from 'node:url'
 import { bundles } from './bundles.ts'
 
@@ -15,8 +16,21 @@ function scopeOf(url: string): string {
   return source?.[0] ?? url.slice(0, url.lastIndexOf('/'))
 }
 
+let isFlushDue = false
+
+/** Node.js writes its compile cache at exit, and tests kill most of their processes. Each would strip and compile the same files again. */
+function flushAfterLoading(): void {
+  if (isFlushDue) return
+  isFlushDue = true
+  setImmediate(() => {
+    isFlushDue = false
+    flushCompileCache()
+  }).unref()
+}
+
 registerHooks({
   resolve(specifier, context, nextResolve) {
+    flushAfterLoading()
     const { parentURL, conditions } = context
     if (parentURL === undefined || !conditions.includes('import')) return nextResolve(specifier, context)
     if (specifier.startsWith('.')) {
