@@ -2,29 +2,16 @@ import { type Api, type BodyCodec, defineApi } from '@quorate/transport'
 
 /** A message of a store on its way to one of its nodes. */
 export interface Delivery {
-  /** The addressed cluster, in UTF-8. If it is empty, the node refuses and returns its cluster id. See also {@link encodeRecipient}. */
+  /** The addressed cluster, in UTF-8. If it is empty, the node refuses and returns its cluster id. */
   readonly clusterId: Uint8Array
+  /** The addressed store. Every other store refuses the message. Version 0 does not carry it. */
+  readonly storeId?: string | undefined
   /** Its first byte is its type: see messages/message-type.ts. */
   readonly message: Uint8Array
 }
 
 /** For a sender that does not know the cluster id. */
 export const unknownCluster = new Uint8Array()
-
-/** No UTF-8 text has this byte. */
-const storeSeparator = 0xff
-
-/** A `clusterId` that also names a store. Every other store refuses it, and so does a node of release 0.7 or earlier. */
-export function encodeRecipient(clusterId: Uint8Array, storeId: string): Uint8Array {
-  return Buffer.concat([clusterId, Uint8Array.of(storeSeparator), Buffer.from(storeId)])
-}
-
-/** Splits the `clusterId` of a {@link Delivery}. */
-export function decodeRecipient(bytes: Uint8Array): { clusterId: Uint8Array; storeId?: string } {
-  const at = bytes.indexOf(storeSeparator)
-  if (at < 0) return { clusterId: bytes }
-  return { clusterId: bytes.subarray(0, at), storeId: Buffer.from(bytes.subarray(at + 1)).toString() }
-}
 
 /** Bytes of the length of the cluster's name. */
 const lengthBytes = 2
@@ -42,6 +29,30 @@ const delivery: BodyCodec<Delivery> = {
     const start = lengthBytes + high * 256 + low
     if (start > bytes.byteLength) throw new RangeError('the cluster id is truncated')
     return { clusterId: bytes.subarray(lengthBytes, start), message: bytes.subarray(start) }
+  },
+}
+
+/** In version 1, the store's id follows the cluster id after this byte, which no UTF-8 text has. */
+const storeSeparator = 0xff
+
+function joinIds(request: Delivery): Delivery {
+  const { clusterId, storeId, message } = request
+  if (storeId === undefined) return request
+  return {
+    clusterId: Buffer.concat([clusterId, Uint8Array.of(storeSeparator), Buffer.from(storeId)]),
+    message,
+  }
+}
+
+const deliveryToStore: BodyCodec<Delivery> = {
+  byteLength: (request) => delivery.byteLength(joinIds(request)),
+  write: (request, into, at) => delivery.write(joinIds(request), into, at),
+  read(bytes) {
+    const request = delivery.read(bytes)
+    const { clusterId: ids, message } = request
+    const at = ids.indexOf(storeSeparator)
+    if (at < 0) return request
+    return { clusterId: ids.subarray(0, at), storeId: Buffer.from(ids.subarray(at + 1)).toString(), message }
   },
 }
 
@@ -91,6 +102,6 @@ export const taggedExecuteApi: Api<Delivery, TaggedResponse> = defineApi({
   ...executeApi,
   versions: [
     { request: delivery, response: untagged },
-    { request: delivery, response: tagged },
+    { request: deliveryToStore, response: tagged },
   ],
 })

@@ -1,4 +1,4 @@
-import { type Clock, limitRepeats, type Logger } from '@quorate/base'
+import { type Clock, errorCode, limitRepeats, type Logger } from '@quorate/base'
 import { type Address, TransportError } from '@quorate/transport'
 import {
   decodeLocated,
@@ -15,7 +15,7 @@ import { repeat } from './repeat.ts'
 /** Dependencies of {@link KnownNodes}. */
 export interface KnownNodesOptions {
   readonly peers: readonly Address[]
-  readonly connections: Pick<NodeConnections, 'ask' | 'askStore' | 'askTagged' | 'forget' | 'isClosed'>
+  readonly connections: Pick<NodeConnections, 'ask' | 'askTagged' | 'forget' | 'isClosed'>
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -38,7 +38,8 @@ const surveyTimeoutMs = 2_000
  * The nodes that a client tries: its peers, and the voters that it has learned from them. Learning needs no permission.
  *
  * An address may be given to a node of another store with the same cluster id. So the first requests on each connection name the
- * store. If the node refuses them, or is of an earlier release, the client asks for its store instead, which takes a round trip.
+ * store. If the node refuses them, the client asks for its store. A node of an earlier release cannot refuse, and is asked only in the
+ * background, because a distant client's command could time out during a further round trip.
  */
 export class KnownNodes {
   /** The peers, and then the learned voters, the most recently listed first. It changes in place. */
@@ -51,8 +52,8 @@ export class KnownNodes {
   readonly #checks = new Map<Address, Promise<void>>()
   /** The learned address that was checked last. */
   #trusted: { readonly address: Address; readonly untilMs: number } | undefined
-  /** Whether the node that was asked last accepts requests that name its store. */
-  #canNameStore = false
+  /** The addresses at which the client has last found another store. */
+  readonly #foreign = new Set<Address>()
   /** The tag of the voters that the client has learned. */
   #votersTag = 0
   #refreshAtMs = -Infinity
@@ -92,12 +93,15 @@ export class KnownNodes {
     timeoutMs?: number,
   ): Promise<Uint8Array> => {
     const { id } = this.store
-    if (id !== undefined && this.#canNameStore && !this.#checked.has(address) && !this.#checks.has(address)) {
-      const response = await this.#options.connections.askStore(id, address, message, timeoutMs)
-      if (response !== undefined) {
-        if (id === this.store.id) this.#checked.add(address)
+    const isKnown = this.#checked.has(address) || this.#checks.has(address) || this.#foreign.has(address)
+    if (id !== undefined && !isKnown) {
+      try {
+        const response = await this.#options.connections.askTagged(address, message, timeoutMs, id)
+        if (id === this.store.id && !this.#foreign.has(address)) this.#checked.add(address)
         this.#refresh(address, response.votersTag)
         return response.message
+      } catch (error) {
+        if (errorCode(error) !== 'INCONSISTENT_CLUSTER_ID') throw error
       }
     }
     await this.#check(address, timeoutMs)
@@ -140,11 +144,14 @@ export class KnownNodes {
     const isOwn = storeId === undefined || storeId === this.store.id
     if (isOwn && storeId !== undefined && leader?.voters !== undefined) this.#learn(leader.voters)
     this.#refreshAtMs = clock.now() + (leader && !leader.voters ? unlistedRefreshMs : refreshMs)
-    if (!isOwn) return void this.#checked.delete(address)
-    this.#canNameStore = restoredAt !== undefined
+    if (!isOwn) {
+      this.#foreign.add(address)
+      return void this.#checked.delete(address)
+    }
+    this.#foreign.delete(address)
     // A node that has yet to join a quorum is asked again. One that cannot name its store is not.
     if (storeId !== undefined || restoredAt === undefined) this.#checked.add(address)
-    // The first command of a client needs no further round trip.
+    // The first commands of a client need not name the store that it has just found.
     if (isFirst && leader !== undefined) this.#checked.add(leader.address)
     return located
   }
@@ -202,7 +209,10 @@ export class KnownNodes {
     this.store.voters = voters
     const known = new Set([...voters, ...this.places.splice(peers.length)])
     const learned = [...known].filter((address) => !peers.includes(address))
-    for (const address of learned.splice(maxVoters)) connections.forget(address)
+    for (const address of learned.splice(maxVoters)) {
+      connections.forget(address)
+      this.#foreign.delete(address)
+    }
     this.places.push(...learned)
   }
 }

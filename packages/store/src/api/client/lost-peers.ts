@@ -21,7 +21,7 @@ interface LostPeer {
   offset?: number | undefined
 }
 
-/** A retired peer never responds again, so probes back off. */
+/** A retired peer never responds again, and a distant one may never catch up, so probes back off. */
 const backoff = { minMs: 100, maxMs: 10_000, factor: 1.5 }
 
 /**
@@ -74,8 +74,9 @@ export class LostPeers {
       .ask(peer.place, encodeProgressQuestion())
       .then(decodeLocated)
       .catch((err: unknown) => logger.debug({ err, address: peer.place }, 'cannot probe a peer'))
+    const wasReady = peer.offset !== undefined
     peer.offset = located?.ready && located.storeId === storeId() ? located.offset : undefined
-    if (peer.offset !== undefined) peer.backoffMs = backoff.minMs
+    if (!wasReady && peer.offset !== undefined) peer.backoffMs = backoff.minMs
     peer.probeAtMs = clock.now() + peer.backoffMs
     peer.backoffMs = Math.min(backoff.maxMs, backoff.factor * peer.backoffMs)
   }

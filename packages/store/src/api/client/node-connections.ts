@@ -1,10 +1,5 @@
 import { type Address, type RpcClient, RpcError, type Transport } from '@quorate/transport'
-import {
-  encodeRecipient,
-  taggedExecuteApi,
-  type TaggedResponse,
-  unknownCluster,
-} from '../../protocol/command-api.ts'
+import { taggedExecuteApi, type TaggedResponse, unknownCluster } from '../../protocol/command-api.ts'
 
 /** Dependencies of {@link NodeConnections}. */
 export interface NodeConnectionsOptions {
@@ -32,37 +27,21 @@ export class NodeConnections {
     return (await this.askTagged(address, message, timeoutMs)).message
   }
 
-  /** Like `ask`, with the node's tag of the voters. */
+  /** Like `ask`, with the node's tag of the voters. @param storeId - see `Delivery` */
   async askTagged(
     address: Address,
     message: Uint8Array,
     timeoutMs = this.#options.timeoutMs,
+    storeId?: string,
   ): Promise<TaggedResponse> {
     try {
-      return await this.#send(address, message, timeoutMs)
+      return await this.#send(address, message, timeoutMs, storeId)
     } catch (error) {
       const told =
         error instanceof RpcError && error.code === 'CLUSTER_ID_REQUIRED' && error.details['clusterId']
       if (typeof told !== 'string') throw error
       if (this.#clusterId === unknownCluster) this.#clusterId = Buffer.from(told)
-      return this.#send(address, message, timeoutMs)
-    }
-  }
-
-  /** Like `askTagged`, for a node of one store. @returns undefined if the node has not confirmed that store; nothing was executed then */
-  async askStore(
-    storeId: string,
-    address: Address,
-    message: Uint8Array,
-    timeoutMs = this.#options.timeoutMs,
-  ): Promise<TaggedResponse | undefined> {
-    // A node without a cluster id may ignore the recipient.
-    if (this.#clusterId === unknownCluster) return undefined
-    try {
-      return await this.#send(address, message, timeoutMs, encodeRecipient(this.#clusterId, storeId))
-    } catch (error) {
-      if (error instanceof RpcError && error.code === 'INCONSISTENT_CLUSTER_ID') return undefined
-      throw error
+      return this.#send(address, message, timeoutMs, storeId)
     }
   }
 
@@ -81,12 +60,12 @@ export class NodeConnections {
     address: Address,
     message: Uint8Array,
     timeoutMs: number,
-    clusterId = this.#clusterId,
+    storeId: string | undefined,
   ): Promise<TaggedResponse> {
     const { connect } = this.#options
     const client = this.#clients.get(address) ?? connect(address)
     this.#clients.set(address, client)
-    return client.request(taggedExecuteApi, { clusterId, message }, { timeoutMs })
+    return client.request(taggedExecuteApi, { clusterId: this.#clusterId, storeId, message }, { timeoutMs })
   }
 }
 

@@ -21,7 +21,7 @@ import { requiredPermissions } from '../../protocol/messages/required-permission
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import type { CommandLink } from './raft-options.ts'
 import type { ClientListener } from './client-listener.ts'
-import { decodeRecipient, type Delivery, executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
+import { type Delivery, executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
 import { fitResponse } from '../../protocol/messages/fit-response.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
 
@@ -91,10 +91,9 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
   /** `reachedAt`: see `Asker`. */
   const execute = (reachedAt: () => Address | undefined, own?: Transport): HandledApi =>
     handle(taggedExecuteApi, async (request, { principal, version, peer: { remoteAddress } }) => {
-      const recipient = decodeRecipient(request.clusterId)
-      assertMeant(recipient.clusterId, clusterId)
+      assertMeant(request, clusterId)
       if (answer === undefined) throw nodeNotReady('the node is starting')
-      if (recipient.storeId !== undefined && recipient.storeId !== store?.id())
+      if (request.storeId !== undefined && request.storeId !== store?.id())
         throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this node belongs to another store')
       const address = reachedAt()
       const response = await answer(request.message, {
@@ -152,7 +151,7 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
 }
 
 /** @throws INCONSISTENT_CLUSTER_ID: the sender took this node for one of another cluster; CLUSTER_ID_REQUIRED, which names this one */
-function assertMeant(clusterId: Uint8Array, own: Buffer): void {
+function assertMeant({ clusterId }: Delivery, own: Buffer): void {
   if (own.length === 0 || own.equals(clusterId)) return
   if (clusterId.length > 0)
     throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this node belongs to another cluster')

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { Transfer } from '../../../src/client/events/transfer.ts'
 import { SizedReads } from '../../../src/node/rpc/sized-reads.ts'
-import { decodeRecipient, encodeRecipient, taggedExecuteApi } from '../../../src/protocol/command-api.ts'
+import { taggedExecuteApi } from '../../../src/protocol/command-api.ts'
 import {
   asksForStore,
   asksForVoters,
@@ -155,7 +155,17 @@ t.test('version 1 of Execute has the bytes of its fixture', async (t) => {
   t.same(written, fixture)
   t.same(codec.read(fixture), response)
   t.throws(() => codec.read(fixture.subarray(0, 3)), /truncated/)
-  const recipient = readFileSync(new URL('../../fixtures/execute-1/recipient', import.meta.url))
-  t.same(encodeRecipient(Buffer.from('store'), 'q'), recipient)
-  t.same(decodeRecipient(recipient), { clusterId: Buffer.from('store'), storeId: 'q' })
+})
+
+t.test('only version 1 of Execute names the store, because an earlier release would refuse it', async (t) => {
+  const fixture = readFileSync(new URL('../../fixtures/execute-1/request', import.meta.url))
+  const request = { clusterId: Buffer.from('store'), storeId: 'q', message: Buffer.of(0x83) }
+  const codecs = taggedExecuteApi.versions.map((version) => version.request as BodyCodec<unknown>)
+  const written = codecs.map((codec) => {
+    const bytes = Buffer.alloc(codec.byteLength(request))
+    codec.write(request, bytes, 0)
+    return bytes
+  })
+  t.same(written, [Buffer.from('\0\x05store\x83', 'latin1'), fixture])
+  t.same(codecs[1]!.read(fixture), request)
 })
