@@ -11,7 +11,7 @@ const definition = { users, rename }
 const calm = { electionTimeoutMs: 300, fetchTimeoutMs: 2_000, fetchMaxWaitMs: 50 }
 const peers = { 1: 'one', 2: 'two', 3: 'three' }
 
-t.test('a client adds a voter, transfers leadership to it, and removes another', async (t) => {
+t.test('a client adds a voter, removes another, and transfers leadership to the new one', async (t) => {
   const path = t.testdir()
   const network = memoryNetwork()
   const open = (id: number, more: Partial<MemberOptions> = {}) =>
@@ -37,15 +37,16 @@ t.test('a client adds a voter, transfers leadership to it, and removes another',
   const four = await open(4, { start: 'join', listen: 'four' })
   t.teardown(() => Promise.all([...nodes, four].map((node) => node.close())))
   await client.members.add(4, 'four')
-  await eventually('node 4 leads', async () => (await client.members.transferLeadership(4)) === 4)
   await client.members.remove(2)
+  const voters = async () => (await client.members.list()).filter(({ isVoter }) => isVoter)
   t.same(
-    (await client.members.list()).filter(({ isVoter }) => isVoter).map(({ id, isLeader }) => [id, isLeader]),
-    [
-      [1, false],
-      [3, false],
-      [4, true],
-    ],
+    (await voters()).map(({ id }) => id),
+    [1, 3, 4],
+  )
+  // On a busy machine the next successor starts an election too, and may depose node 4.
+  await eventually(
+    'node 4 leads',
+    async () => (await client.members.transferLeadership(4)) === 4 && (await voters())[2]!.isLeader,
   )
   await t.rejects(client.members.remove(2), { code: 'STORE_MEMBERS_REFUSED' })
   await client.execute.rename({ id: 1, name: 'ann' })
