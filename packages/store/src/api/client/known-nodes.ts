@@ -50,6 +50,8 @@ export class KnownNodes {
   /** The addresses whose current connection leads to the client's store, and the checks in flight. */
   readonly #checked = new Set<Address>()
   readonly #checks = new Map<Address, Promise<void>>()
+  /** By address, the newest request in flight that names the store. */
+  readonly #named = new Map<Address, Promise<unknown>>()
   /** The learned address that was checked last. */
   #trusted: { readonly address: Address; readonly untilMs: number } | undefined
   /** The addresses at which the client has last found another store. */
@@ -95,14 +97,21 @@ export class KnownNodes {
     const { id } = this.store
     const isKnown = this.#checked.has(address) || this.#checks.has(address) || this.#foreign.has(address)
     if (id !== undefined && !isKnown) {
+      const request = this.#options.connections.askTagged(address, message, timeoutMs, id)
+      this.#named.set(address, request)
       try {
-        const response = await this.#options.connections.askTagged(address, message, timeoutMs, id)
+        const response = await request
         if (id === this.store.id && !this.#foreign.has(address)) this.#checked.add(address)
         this.#refresh(address, response.votersTag)
         return response.message
       } catch (error) {
         if (errorCode(error) !== 'INCONSISTENT_CLUSTER_ID') throw error
+      } finally {
+        if (this.#named.get(address) === request) this.#named.delete(address)
       }
+    } else if (this.#checks.has(address) && this.#named.has(address)) {
+      // Earlier requests whose refusals are still in flight must join the check first. Each reports its own error.
+      await this.#named.get(address)!.catch(() => undefined)
     }
     await this.#check(address, timeoutMs)
     return this.ask(address, message, timeoutMs)

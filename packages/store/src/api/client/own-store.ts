@@ -42,9 +42,10 @@ export class OwnStore {
       return void (this.id = storeId)
     const fields = { code: 'STORE_CLUSTER_SPLIT', address, storeId: id, peerStoreId: storeId }
     // A node of release 0.7 does not say whether it was restored.
-    if (this.#remains(responses, (restoredAt ?? Infinity) > this.#restoredAt))
+    const mayBeRestored = (restoredAt ?? Infinity) > this.#restoredAt
+    if (this.#remains(responses, mayBeRestored))
       return logger.warn(fields, `the node at ${address} belongs to another store, so the client avoids it`)
-    if ((restoredAt ?? 0) <= this.#restoredAt) this.moves += 1
+    if (!mayBeRestored) this.moves += 1
     this.id = storeId
     this.voters = []
     this.#restoredAt = restoredAt ?? 0

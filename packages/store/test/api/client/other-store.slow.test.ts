@@ -1,11 +1,13 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { silentLogger } from '@quorate/base'
+import { manualClock } from '@quorate/base/testing'
 import { eventually, until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { backupStore, connectStore, moveStore, openStore, restoreStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { quick } from '../../support/memory-quorum.ts'
-import { idsOf, sizable } from '../../support/notes.ts'
+import { idsOf, range, sizable } from '../../support/notes.ts'
 
 function site(t: Test) {
   const path = t.testdir()
@@ -143,4 +145,43 @@ t.test('changes resets in another store without peers', async (t) => {
     t.match(await changes.next(), { value: { reset: true, rows: { notes: { length: count } } } })
     await client.execute.echo({ bytes: 1 })
   }
+})
+
+t.test('pipelined commands keep their order when a client moves to another store', async (t) => {
+  const { network, options, single } = site(t)
+  const inner = network.transport('client')
+  /** While it is set, the test releases each response. */
+  let held: (() => void)[] | undefined
+  const connect = async (address: string, more: Any) => {
+    const connection = await inner.connect(address, more)
+    const request = connection.request.bind(connection)
+    connection.request = async (...args) => {
+      const response = await request(...args)
+      if (held !== undefined) await new Promise<void>((resolve) => held!.push(resolve))
+      return response
+    }
+    return connection
+  }
+  const transport = { connect, listen: inner.listen.bind(inner) }
+  const clock = manualClock()
+  await using client = connectStore(sizable, { peers: ['n1'], transport, clock, logger: silentLogger })
+  await using first = await openStore(sizable, options('first', single['a store without peers']()))
+  await client.execute.echo({ bytes: 1 })
+  await clock.advance(2_000)
+  await first.close()
+  await using other = await openStore(sizable, options('other', single['a store without peers']()))
+  await other.barrier()
+
+  held = []
+  const calls = []
+  for (const from of range(20)) {
+    calls.push(client.execute.say({ from, bytes: 1 }))
+    await sleep(5)
+    if (from >= 3) held.shift()?.()
+    await sleep(5)
+  }
+  for (const release of held) release()
+  held = undefined
+  await Promise.all(calls)
+  t.same(await idsOf(other.events()), range(20))
 })
