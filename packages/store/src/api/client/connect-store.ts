@@ -217,10 +217,16 @@ export function connectStore<D extends Definition>(
           'STORE_INPUT_INVALID',
           `${command}: a read takes no options; call it with \`execute\``,
         )
-      const reply = decodeRead(await askNode(encodeRead({ command, input })))
-      if (reply.kind === 'failed') throw errorOf(command, reply)
-      nodes.lost.onRead(reply.offset)
-      return take(reply.answer)
+      for (;;) {
+        const response = askNode(encodeRead({ command, input }))
+        const { returns } = steady
+        const reply = decodeRead(await response)
+        if (reply.kind === 'failed') throw errorOf(command, reply)
+        // Reads have returned to a peer meanwhile, which may lack this offset. The next result would then go back.
+        if (returns !== steady.returns && nodes.lost.isUnread(reply.offset)) continue
+        nodes.lost.onRead(reply.offset)
+        return take(reply.answer)
+      }
     },
   })
   const reader = readerOn((message) => steady.ask(message))

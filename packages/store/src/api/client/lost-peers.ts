@@ -51,6 +51,11 @@ export class LostPeers {
     this.#readOffset = Math.max(this.#readOffset, offset)
   }
 
+  /** Whether `offset` is beyond every result that the client has returned. */
+  isUnread(offset: number): boolean {
+    return offset > this.#readOffset
+  }
+
   /** The client has moved to another store, which has other offsets. */
   reset(): void {
     this.#readOffset = 0

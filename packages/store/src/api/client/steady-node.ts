@@ -15,6 +15,8 @@ export type Preference<Place> = (current: Place) => { readonly place: Place } | 
  * It never looks for the leader, so it also works without one.
  */
 export class SteadyNode<Place extends string> {
+  /** How often it has returned to a preferred place. */
+  returns = 0
   readonly #places: readonly Place[]
   readonly #ask: AskAt<Place>
   readonly #preferredTo: Preference<Place> | undefined
@@ -44,8 +46,11 @@ export class SteadyNode<Place extends string> {
     let internal: unknown
     let timeout: unknown
     const preferred = this.#current && this.#preferredTo?.(this.#current)
-    if (preferred && preferred !== this.#tried) this.#current = preferred.place
-    this.#tried = preferred || this.#tried
+    if (preferred && preferred !== this.#tried) {
+      this.#current = preferred.place
+      this.#tried = preferred
+      this.returns += 1
+    }
     const from = this.#current
     const first = Math.max(0, this.#places.indexOf(from as Place))
     for (const place of [...this.#places.slice(first), ...this.#places.slice(0, first)]) {

@@ -44,11 +44,18 @@ async function withoutPeer(t: Test) {
   await client.execute.put({ id: 0, text: '' })
   await peer.close()
   await client.execute.say({ from: 0, bytes: 1 })
-  return { client, open, delays }
+  const returned = () =>
+    eventually('only the peer is asked', async () => {
+      const asked = new Set<string>()
+      delays['client'] = (address) => asked.add(address)
+      await client.read.count({})
+      return asked.size === 1 && asked.has('n1')
+    })
+  return { client, open, delays, returned }
 }
 
 t.test('reads return to a distant peer without going back', async (t) => {
-  const { client, open, delays } = await withoutPeer(t)
+  const { client, open, delays, returned } = await withoutPeer(t)
   const read = () => client.read.count({})
   await eventually('a voter responds', read)
   const counts: number[] = []
@@ -63,12 +70,24 @@ t.test('reads return to a distant peer without going back', async (t) => {
     counts,
     counts.toSorted((a, b) => a - b),
   )
-  await eventually('only the peer is asked', async () => {
-    const asked = new Set<string>()
-    delays['client'] = (address) => asked.add(address)
-    await read()
-    return asked.size === 1 && asked.has('n1')
-  })
+  await returned()
+})
+
+t.test('a read in flight during the return is not newer than the next', async (t) => {
+  const { client, open, delays, returned } = await withoutPeer(t)
+  const read = () => client.read.count({})
+  await eventually('a voter responds', read)
+  const request = Promise.withResolvers<void>()
+  delays['client'] = (address) => address !== 'n1' && request.promise
+  const slow = read()
+  await open(1)
+  await returned()
+  const replication = Promise.withResolvers<void>()
+  delays['n1'] = () => replication.promise
+  for (const id of [1, 2]) await client.execute.put({ id, text: '' })
+  request.resolve()
+  t.equal(await slow, await read())
+  replication.resolve()
 })
 
 t.test("a pause does not move a client to another store at its peer's address", async (t) => {
