@@ -15,12 +15,15 @@ interface Holder {
   readonly addresses?: readonly string[]
 }
 
+type KeyPair = Readonly<Record<'privateKey' | 'publicKey', string>>
+
 /** Signs certificates. */
 export interface Authority {
   /** Its own certificate. */
   readonly certificate: string
-  /** An intermediate authority that this one has signed, which expires after `days`. */
-  delegate(name: string, days: number): Promise<Authority>
+  readonly keyPair: KeyPair
+  /** An intermediate authority that this one has signed, which expires after `days`. @param keyPair - of a renewed or cross-signed one */
+  delegate(name: string, days: number, keyPair?: KeyPair): Promise<Authority>
   /** A certificate for `holder` with its key, and this authority as the one that is believed. */
   issue(holder: Holder): Promise<Record<'certificate' | 'key' | 'authorities', string>>
 }
@@ -40,6 +43,7 @@ async function signedBy(
   ca: { key: string; cert: string } | undefined,
   name: string,
   days: number,
+  keyPair?: KeyPair,
 ): Promise<Authority> {
   const own = await generate([{ name: 'commonName', value: name }], {
     keyType: 'ec',
@@ -47,6 +51,7 @@ async function signedBy(
     notBeforeDate: inDays(-10),
     notAfterDate: inDays(days),
     ...(ca && { ca }),
+    ...(keyPair && { keyPair }),
     extensions: [
       { name: 'basicConstraints', cA: true, critical: true },
       { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },
@@ -54,6 +59,7 @@ async function signedBy(
   })
   return {
     certificate: own.cert,
+    keyPair: { privateKey: own.private, publicKey: own.public },
     delegate: (...intermediate) => signedBy({ key: own.private, cert: own.cert }, ...intermediate),
     async issue({
       name: holder,

@@ -24,8 +24,8 @@ export interface Validity {
 
 /**
  * Of the certificate that expires first, in a usable chain and its authority. A bundle may keep old authorities and have future
- * ones, so only one counts, with its own issuers: that which lasts longest among the issuers of the chain, or else among all. The chain ends at the first
- * certificate that a trusted authority has issued, because peers ignore the cross-certificates after it.
+ * ones, so only one path counts: that which lasts longest from an issuer of the chain, or else from any. The chain ends at the first
+ * certificate that a trusted root has issued, because peers ignore the cross-certificates after it.
  */
 export function firstToExpire(chain: string | undefined, bundle: string | undefined): Validity | undefined {
   const all = certificatesIn(chain)
@@ -35,28 +35,26 @@ export function firstToExpire(chain: string | undefined, bundle: string | undefi
     bundle === undefined && all.length > 2
       ? (publicAuthorities ??= rootCertificates.flatMap(certificatesIn))
       : authorities
-  const last = all.findIndex((each) => trusted.some((authority) => hasIssued(authority, each)))
+  const last = all.findIndex((each) =>
+    trusted.some((root) => hasIssued(root, each) && root.checkIssued(root)),
+  )
   const own = last === -1 ? all : all.slice(0, last + 1)
   const issuers = authorities.filter((authority) => own.some((each) => hasIssued(authority, each)))
-  const path = pathToRoot(issuers.length > 0 ? issuers : authorities, authorities)
-  return byEnd([...own, ...path]).map(validityOf)[0]
+  const end = endOfPath(issuers.length > 0 ? issuers : authorities, authorities)
+  return byEnd([...own, ...end]).map(validityOf)[0]
 }
 
-/** The candidate that lasts longest, and then its issuers in `bundle` up to a root. */
-function pathToRoot(
+/** The certificate that expires first on the path that lasts longest, from one of `candidates` through `bundle` to a root. */
+function endOfPath(
   candidates: readonly X509Certificate[],
   bundle: readonly X509Certificate[],
 ): X509Certificate[] {
-  const chosen = byEnd(candidates).at(-1)
-  if (chosen === undefined) return []
-  const rest = hasIssued(chosen, chosen) ? [] : bundle.filter((each) => each !== chosen)
-  return [
-    chosen,
-    ...pathToRoot(
-      rest.filter((each) => hasIssued(each, chosen)),
-      rest,
-    ),
-  ]
+  const ends = candidates.map((candidate) => {
+    const rest = bundle.filter(({ subject }) => subject !== candidate.subject)
+    const issuers = rest.filter((each) => hasIssued(each, candidate))
+    return byEnd([candidate, ...endOfPath(issuers, rest)])[0]!
+  })
+  return byEnd(ends).slice(-1)
 }
 
 function hasIssued(authority: X509Certificate, certificate: X509Certificate): boolean {

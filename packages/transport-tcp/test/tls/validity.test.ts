@@ -7,6 +7,8 @@ import { tcp, type TlsCredentials } from '../../src/index.ts'
 
 const dayMs = 86_400_000
 const authority = await makeAuthority()
+const isValid = (credentials: TlsCredentials): boolean =>
+  tcp({ tls: { credentials, requireClientCertificate: false } }).certificateValidity!()!.untilMs > Date.now()
 
 t.test('a function is called again before its certificate is reported as near its end', async (t) => {
   let nowMs = Date.now()
@@ -25,9 +27,6 @@ t.test('a chain counts up to the first certificate that a trusted authority has 
   const other = await makeAuthority('Other authority')
   const issued = await authority.issue({ name: 'node' })
   const certificate = `${issued.certificate}\n${expired.certificate}`
-  const isValid = (credentials: TlsCredentials): boolean =>
-    tcp({ tls: { credentials, requireClientCertificate: false } }).certificateValidity!()!.untilMs >
-    Date.now()
   t.ok(isValid({ ...issued, certificate }))
   t.notOk(isValid({ ...issued, certificate, authorities: other.certificate }))
   const root = rootCertificates.find(
@@ -46,4 +45,20 @@ t.test('a root counts although the bundle also has the intermediate', async (t) 
     const transport = tcp({ tls: { credentials: { key: issued.key, certificate, authorities } } })
     t.equal(transport.certificateValidity!()!.untilMs, rootEndMs)
   }
+})
+
+t.test('an expired intermediate in the chain counts although the bundle has its renewal', async (t) => {
+  const expired = await authority.delegate('Intermediate', -1)
+  const renewed = await authority.delegate('Intermediate', 5, expired.keyPair)
+  const { key, certificate } = await renewed.issue({ name: 'node' })
+  const authorities = `${authority.certificate}\n${renewed.certificate}`
+  t.notOk(isValid({ key, authorities, certificate: `${certificate}\n${expired.certificate}` }))
+  t.ok(isValid({ key, authorities, certificate: `${certificate}\n${renewed.certificate}` }))
+})
+
+t.test('a cross-certificate from an expired root does not hide a valid path', async (t) => {
+  const expired = await makeAuthority('Earlier authority', -1)
+  const cross = await expired.delegate('Test authority', 100, authority.keyPair)
+  const authorities = [authority, cross, expired].map((each) => each.certificate).join('\n')
+  t.ok(isValid({ ...(await authority.issue({ name: 'node' })), authorities }))
 })
