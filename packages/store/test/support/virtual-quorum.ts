@@ -66,7 +66,8 @@ export async function virtualQuorum(
     let written = Promise.resolve()
     log.write = (change) => (written = written.then(faults.sync).then(() => write(change)))
     const transport = network.transport(peers[id])
-    const link = await openLink({ ...ports, peers, listen: peers[id], transport }, parts)
+    const clientListeners = [{ listen: `listener-${id}`, transport }]
+    const link = await openLink({ ...ports, peers, listen: peers[id], transport, clientListeners }, parts)
     const identity = { id, directoryId: `disk ${id}`, clusterId: 'test', voters: [1, 2, 3] }
     const raft = { ...identity, clock, random, logger: silentLogger, log, transport: link.quorum }
     const ordering = new RaftOrdering({

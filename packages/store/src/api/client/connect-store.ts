@@ -129,7 +129,13 @@ export function connectStore<D extends Definition>(
     clusterId,
     timeoutMs: commandTimeoutMs,
   })
-  const nodes: KnownNodes = new KnownNodes({ peers: Object.values(peers), connections, clock, logger })
+  const nodes: KnownNodes = new KnownNodes({
+    peers: Object.values(peers),
+    connections,
+    clock,
+    logger,
+    commandTimeoutMs,
+  })
   const { places, ask, askOwn, askPlace } = nodes
 
   const resends = new Resends(clock)
@@ -139,15 +145,17 @@ export function connectStore<D extends Definition>(
     clock,
     ask: (address) => nodes.leaderAt(address),
     onFound: (found, isLate) => {
-      if (found.term !== leader?.term || found.leaderId !== leader.leaderId) {
+      // Each client listener names its own address. Every call moves there, or new calls would overtake those in flight.
+      if (
+        found.term !== leader?.term ||
+        found.leaderId !== leader.leaderId ||
+        found.address !== leader.address
+      ) {
         leader = found
         return caller.leadership({ ...found, isOwn: false })
       }
-      // Each client listener names its own address.
-      const isElsewhere = found.address !== leader.address
-      if (isElsewhere) leader = found
       // After a late response the link is slow, and sending the calls again would make it slower.
-      if (isElsewhere || !isLate) caller.resendOverdue()
+      if (!isLate) caller.resendOverdue()
       if (caller.isRefused) finder.search()
     },
   })
@@ -156,8 +164,11 @@ export function connectStore<D extends Definition>(
       if (leader?.leaderId !== leaderId)
         throw new TransportError('TRANSPORT_UNREACHABLE', `the address of node ${leaderId} is unknown`)
       const sentMs = clock.now()
+      const addressed = leader
       // A silent leader may have been replaced.
       const late = repeat(clock, overdueMs, overdueStepMs, () => {
+        // The calls have moved, and their copies have their own timers.
+        if (leader !== addressed) return
         finder.search()
         // The search may be lost too.
         const isDue = resends.isLossy || clock.now() - sentMs > 2 * overdueMs

@@ -18,6 +18,7 @@ export interface KnownNodesOptions {
   readonly connections: Pick<NodeConnections, 'ask' | 'askTagged' | 'forget' | 'isClosed'>
   readonly clock: Clock
   readonly logger: Logger
+  readonly commandTimeoutMs: number
 }
 
 /**
@@ -110,8 +111,8 @@ export class KnownNodes {
         if (this.#named.get(address) === request) this.#named.delete(address)
       }
     } else if (this.#checks.has(address) && this.#named.has(address)) {
-      // Earlier requests whose refusals are still in flight must join the check first. Each reports its own error.
-      await this.#named.get(address)!.catch(() => undefined)
+      // Earlier requests whose refusals are still in flight must join the check first, unless they are lost. Each reports its own error.
+      await Promise.race([this.#named.get(address), this.#checks.get(address)]).catch(() => undefined)
     }
     await this.#check(address, timeoutMs)
     return this.ask(address, message, timeoutMs)
@@ -186,11 +187,13 @@ export class KnownNodes {
   }
 
   async #survey(): Promise<Map<Address, Located>> {
-    const { connections, logger } = this.#options
+    const { connections, logger, commandTimeoutMs } = this.#options
+    // Commands wait meanwhile, and must not time out because a lost machine is silent.
+    const timeoutMs = Math.min(surveyTimeoutMs, Math.ceil(commandTimeoutMs / 2))
     const responses = new Map<Address, Located>()
     const asked = this.places.map((address) =>
       connections
-        .ask(address, encodeLocateQuestion(), surveyTimeoutMs)
+        .ask(address, encodeLocateQuestion(), timeoutMs)
         .then((response) => responses.set(address, decodeLocated(response)))
         .catch((err: unknown) => logger.debug({ err, address }, 'cannot ask a node for its store')),
     )

@@ -185,3 +185,21 @@ t.test('pipelined commands keep their order when a client moves to another store
   await Promise.all(calls)
   t.same(await idsOf(other.events()), range(20))
 })
+
+t.test('a silent peer does not make the first command in another store time out', async (t) => {
+  const { network, options, single } = site(t)
+  const clock = manualClock()
+  const ports = { transport: network.transport('client'), clock, logger: silentLogger }
+  const silent = await network.transport('n2').listen('n2', () => new Promise(() => {}))
+  t.teardown(() => silent.close())
+  await using client = connectStore(sizable, { peers: ['n1', 'n2'], commandTimeoutMs: 2_000, ...ports })
+  await using first = await openStore(sizable, options('first', single['a store without peers']()))
+  await client.execute.echo({ bytes: 1 })
+  await clock.advance(2_000)
+  await first.close()
+  await using other = await openStore(sizable, options('other', single['a store without peers']()))
+  await other.barrier()
+  const call = client.execute.echo({ bytes: 1 }).catch(({ code }) => code)
+  for (const _ of range(40)) await sleep(10).then(() => clock.advance(50))
+  t.equal(await call, 'x')
+})

@@ -7,6 +7,7 @@ import { range } from '../../support/notes.ts'
 import { definition, virtualQuorum } from '../../support/virtual-quorum.ts'
 
 const text = 'x'.repeat(1_000)
+const listeners = ['listener-2', 'listener-3', 'listener-1']
 const limits = {
   maxPendingCommands: 1_000,
   maxBatchBytes: 1e6,
@@ -60,6 +61,37 @@ for (const gapMs of [0, 2])
       t.ok(bytes < 1.2 * 500 * text.length, `${bytes} bytes`)
     },
   )
+
+t.test('pipelined commands keep their order when a client moves to another listener', async (t) => {
+  const { client, time, network } = await connected(t, listeners)
+  network.block('client', 'node-2')
+  const calls = []
+  for (const _ of range(50)) {
+    calls.push(client.execute.stamp({}))
+    await time.advance(20)
+  }
+  const times = await time.settle(Promise.all(calls))
+  t.same(
+    times,
+    times.toSorted((a, b) => a - b),
+  )
+})
+
+t.test('a slow leader moves a client to another listener only twice a second', async (t) => {
+  const { client, sent, time, faults } = await connected(t, listeners)
+  const pause = sleep(time, 1_200)
+  for (const id of [2, 3]) faults(id).sync = () => pause
+  const calls = []
+  for (const id of range(10)) {
+    calls.push(client.execute.put({ id, text }))
+    await time.advance(40)
+  }
+  await time.settle(Promise.all(calls))
+  t.same(
+    sent.map(({ address }) => address).filter((each, at, all) => each !== all[at - 1]),
+    listeners,
+  )
+})
 
 t.test('probes do not keep the queue of a slow uplink from draining', async (t) => {
   const uplink = { freeMs: 0, bytesPerMs: 64 }
