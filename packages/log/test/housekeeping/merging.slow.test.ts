@@ -96,7 +96,7 @@ t.test('when a merge is due', async (t) => {
   }
 })
 
-t.test('a merge that cannot write is reported, and the log still accepts appends', async (t) => {
+t.test('a log postpones a merge that a limit would fail', async (t) => {
   const path = t.testdir()
   await createLog({ path })
   for (let start = 0; start < 23; start++) {
@@ -112,7 +112,7 @@ t.test('a merge that cannot write is reported, and the log still accepts appends
     }
     console.log(...codes)`
   const limited = ['-c', 'ulimit -f 1024; exec "$@"', '-', process.execPath, '-e', program, path]
-  t.equal(execFileSync('bash', limited, { encoding: 'utf8' }), 'LOG_FAILED\n')
+  t.equal(execFileSync('bash', limited, { encoding: 'utf8' }), '\n')
   await using log = await openLog({ path })
   t.equal(log.endOffset, 26)
 })
