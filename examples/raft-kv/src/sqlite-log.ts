@@ -21,6 +21,7 @@ const schema = `
 
 /** A Raft log in one SQLite file. `node:sqlite` is synchronous, so calls take effect in order, and each sync blocks the process. */
 export class SqliteLog implements RaftLog {
+  readonly acceptsAbstention = true
   readonly #database: DatabaseSync
   #state: State
   #failure: Error | undefined

@@ -52,6 +52,13 @@ export interface RaftLog {
   readonly epochs: readonly EpochStart[]
   /** `undefined` until the first write that carried one. */
   readonly hardState: HardState | undefined
+  /**
+   * Whether the hard state may have a vote for node 2^31 − 1, and then another vote or none in the same epoch. A voter that may have
+   * lost its disk stores that until it has caught up, so that it starts no election after a restart.
+   *
+   * @default false
+   */
+  readonly acceptsAbstention?: boolean
 
   /**
    * Performs one change atomically.

@@ -81,6 +81,10 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
     return this.stored.state.tail.epochs
   }
 
+  get acceptsAbstention(): boolean {
+    return true
+  }
+
   get hardState(): HardState | undefined {
     return this.stored.state.tail.hardState
   }

@@ -126,6 +126,10 @@ export class InMemoryLog implements MemoryLog {
     return this.storage.tail.epochs
   }
 
+  get acceptsAbstention(): boolean {
+    return true
+  }
+
   get hardState(): HardState | undefined {
     return this.storage.tail.hardState
   }

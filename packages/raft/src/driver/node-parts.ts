@@ -32,8 +32,9 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
     newest && nameOf(newest),
     options.skipsRetainedLog === true && wasSkipping(log, start),
   ]
+  const { hardState, acceptsAbstention } = log
   const core = new Core(
-    { config: options, hardState: log.hardState, log: start.log, snapshot, isDeferred, random },
+    { config: options, hardState, acceptsAbstention, log: start.log, snapshot, isDeferred, random },
     { now: clock.now(), wallTime: clock.wallTime() },
   )
   const metrics = options.metrics && guardedMetrics(options.metrics, logger)

@@ -18,6 +18,7 @@ export function memoryLog(): RaftLog {
 }
 
 class MemoryLog implements RaftLog {
+  readonly acceptsAbstention = true
   startOffset: Offset = 0
   endOffset: Offset = 0
   epochs: readonly EpochStart[] = []

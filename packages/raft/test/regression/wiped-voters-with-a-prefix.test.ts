@@ -64,3 +64,12 @@ t.test('a late voter that restarts with a prefix still votes, and can lead later
   await clock.advance(2_000)
   t.equal(await clock.settle(followers[0]!.transferLeadership(3)), 3)
 })
+
+t.test('a log that does not declare it gets no abstention', async (t) => {
+  const { clock, open } = await earlyWrites(t, [1, 2])
+  const log = memoryLog()
+  Reflect.deleteProperty(log, 'acceptsAbstention')
+  open(3, 'late', log, 1)
+  await clock.advance(100)
+  t.same([log.endOffset, log.hardState?.vote], [2, undefined])
+})

@@ -124,6 +124,7 @@ export class Disk {
       get hardState() {
         return log.hardState
       },
+      acceptsAbstention: true,
       write: (write) => this.#write(log, write),
       read: (from, options) => this.#read(log, clock, from, options),
       deleteBefore: (offset) => this.#deleteBefore(log, offset),

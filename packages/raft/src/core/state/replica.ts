@@ -27,6 +27,8 @@ const abstention: Vote = { id: maxNodeId, directoryId: '00000000-0000-0000-0000-
 export interface ReplicaStart {
   readonly config: CoreConfig
   readonly hardState: HardState | undefined
+  /** As the `RaftLog` declares it. @default false */
+  readonly acceptsAbstention?: boolean | undefined
   readonly log: LogStart
   /** The newest snapshot; the state machine has everything before its end, so that is committed. */
   readonly snapshot?: SnapshotId | undefined
@@ -82,6 +84,7 @@ export class Replica {
   #highWatermark: Offset
   /** One of the four fields above is not persisted yet. */
   #isHardStateNew = false
+  readonly #acceptsAbstention: boolean
   #hasStoredAbstention: boolean
   /** The node that last timed out on this observer, and until when it is avoided. */
   #silent: { readonly peer: NodeId; readonly untilMs: number } | undefined
@@ -103,6 +106,7 @@ export class Replica {
     // A log may know a higher epoch than the hard state: entries and votes are not always written together.
     this.#epoch = Math.max(start.hardState?.epoch ?? 0, this.log.lastEpoch)
     this.#vote = start.hardState?.epoch === this.#epoch ? start.hardState.vote : undefined
+    this.#acceptsAbstention = start.acceptsAbstention === true
     this.#hasStoredAbstention =
       this.#vote?.id === abstention.id && this.#vote.directoryId === abstention.directoryId
     if (this.#hasStoredAbstention) {
@@ -270,7 +274,7 @@ export class Replica {
 
   /** A snapshot may be a prefix too, and is installed without a write. */
   beforeSnapshot(): void {
-    if (this.#mayBeWiped && !this.#hasStoredAbstention) this.#write({})
+    if (this.#abstains && !this.#hasStoredAbstention) this.#write({})
   }
 
   /** Appends to the log, as leader or as follower. */
@@ -333,12 +337,16 @@ export class Replica {
   /** Every write also carries any changed hard state, so a commit needs no write of its own. */
   #write(write: Omit<LogWrite, 'hardState'>): WriteId {
     const id = this.log.push(write)
-    this.#isHardStateNew ||= this.#hasStoredAbstention !== this.#mayBeWiped
-    this.#hasStoredAbstention = this.#mayBeWiped
+    this.#isHardStateNew ||= this.#hasStoredAbstention !== this.#abstains
+    this.#hasStoredAbstention = this.#abstains
     const whole = this.#isHardStateNew ? Object.assign(write, { hardState: this.#hardState }) : write
     this.#isHardStateNew = false
     this.outbox.emit({ type: 'write', id, write: whole })
     return id
+  }
+
+  get #abstains(): boolean {
+    return this.#acceptsAbstention && this.#mayBeWiped
   }
 
   get #hardState(): HardState {
@@ -348,7 +356,7 @@ export class Replica {
       highWatermark: this.isLoadDeferred ? 0 : this.#highWatermark,
     }
     if (this.#vote !== undefined) state.vote = this.#vote
-    else if (this.#mayBeWiped) state.vote = abstention
+    else if (this.#abstains) state.vote = abstention
     if (this.#quorumId !== undefined) state.quorumId = this.#quorumId
     return state
   }
