@@ -88,15 +88,15 @@ export class NewestCredentials {
 
   /** See `Transport.certificateValidity`. @param limited - for the calls near the end, which come every few seconds */
   validity(nowMs: number, limited: Logger): Validity | undefined {
-    const known = this.#validityOf(this.#usable)
+    const known = this.#validityOf(this.#usable, nowMs)
     const isDue = known !== undefined && expiresSoon(known.fromMs, known.untilMs, nowMs)
-    if (fileSources.has(this.#source)) return this.#validityOf(this.get())
-    return isDue ? this.#validityOf(this.get(limited)) : known
+    if (fileSources.has(this.#source)) return this.#validityOf(this.get(), nowMs)
+    return isDue ? this.#validityOf(this.get(limited), nowMs) : known
   }
 
-  #validityOf(of: TlsCredentials): Validity | undefined {
+  #validityOf(of: TlsCredentials, nowMs: number): Validity | undefined {
     if (this.#parsed?.of !== of)
-      this.#parsed = { of, validity: firstToExpire(of.certificate, of.authorities) }
+      this.#parsed = { of, validity: firstToExpire(of.certificate, of.authorities, nowMs) }
     return this.#parsed.validity
   }
 

@@ -25,9 +25,14 @@ export interface Validity {
 /**
  * Of the certificate that expires first, in a usable chain and its authority. A bundle may keep old authorities and have future
  * ones, so only one path counts: that which lasts longest from an issuer of the chain, or else from any. The chain ends at the first
- * certificate that a trusted root has issued, because peers ignore the cross-certificates after it.
+ * certificate that a trusted root has issued, because peers ignore the cross-certificates after it. Only those from an unexpired root of
+ * the bundle count, because a peer may trust that root alone.
  */
-export function firstToExpire(chain: string | undefined, bundle: string | undefined): Validity | undefined {
+export function firstToExpire(
+  chain: string | undefined,
+  bundle: string | undefined,
+  nowMs: number,
+): Validity | undefined {
   const all = certificatesIn(chain)
   const authorities = certificatesIn(bundle)
   // Parsing the public authorities is slow, and their chains have an intermediate before any cross-certificate.
@@ -35,8 +40,10 @@ export function firstToExpire(chain: string | undefined, bundle: string | undefi
     bundle === undefined && all.length > 2
       ? (publicAuthorities ??= rootCertificates.flatMap(certificatesIn))
       : authorities
-  const last = all.findIndex((each) =>
-    trusted.some((root) => hasIssued(root, each) && root.checkIssued(root)),
+  const unexpired = authorities.filter((each) => validityOf(each).untilMs > nowMs)
+  const last = Math.max(
+    all.findIndex((each) => isFromRoot(each, trusted)),
+    all.findLastIndex((each) => isFromRoot(each, unexpired) && !each.checkIssued(each)),
   )
   const own = last === -1 ? all : all.slice(0, last + 1)
   const issuers = authorities.filter((authority) => own.some((each) => hasIssued(authority, each)))
@@ -55,6 +62,10 @@ function endOfPath(
     return byEnd([candidate, ...endOfPath(issuers, rest)])[0]!
   })
   return byEnd(ends).slice(-1)
+}
+
+function isFromRoot(certificate: X509Certificate, authorities: readonly X509Certificate[]): boolean {
+  return authorities.some((each) => hasIssued(each, certificate) && each.checkIssued(each))
 }
 
 function hasIssued(authority: X509Certificate, certificate: X509Certificate): boolean {

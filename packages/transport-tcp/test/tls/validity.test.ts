@@ -62,3 +62,14 @@ t.test('a cross-certificate from an expired root does not hide a valid path', as
   const authorities = [authority, cross, expired].map((each) => each.certificate).join('\n')
   t.ok(isValid({ ...(await authority.issue({ name: 'node' })), authorities }))
 })
+
+t.test('an expired cross-certificate counts only while the bundle has its unexpired root', async (t) => {
+  const { key, certificate } = await authority.issue({ name: 'node' })
+  for (const days of [10, -1]) {
+    const earlier = await makeAuthority('Earlier authority', days)
+    const cross = await earlier.delegate('Test authority', -2, authority.keyPair)
+    const chain = { key, certificate: `${certificate}\n${cross.certificate}` }
+    t.ok(isValid({ ...chain, authorities: authority.certificate }))
+    t.equal(isValid({ ...chain, authorities: `${authority.certificate}\n${earlier.certificate}` }), days < 0)
+  }
+})
