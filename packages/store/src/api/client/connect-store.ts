@@ -129,13 +129,7 @@ export function connectStore<D extends Definition>(
     clusterId,
     timeoutMs: commandTimeoutMs,
   })
-  const nodes: KnownNodes = new KnownNodes({
-    peers: Object.values(peers),
-    connections,
-    clock,
-    logger,
-    commandTimeoutMs,
-  })
+  const nodes: KnownNodes = new KnownNodes({ peers: Object.values(peers), connections, clock, logger })
   const { places, ask, askOwn, askPlace } = nodes
 
   const resends = new Resends(clock)
@@ -213,6 +207,7 @@ export function connectStore<D extends Definition>(
     offset: () => 0,
     send,
     resends,
+    pausedUntilMs: () => nodes.surveyEndMs,
   })
 
   const steady = new SteadyNode(places, askPlace, nodes.lost.preferredTo)

@@ -18,7 +18,6 @@ export interface KnownNodesOptions {
   readonly connections: Pick<NodeConnections, 'ask' | 'askTagged' | 'forget' | 'isClosed'>
   readonly clock: Clock
   readonly logger: Logger
-  readonly commandTimeoutMs: number
 }
 
 /**
@@ -48,6 +47,8 @@ export class KnownNodes {
   readonly #options: KnownNodesOptions
   readonly store: OwnStore
   readonly lost: LostPeers
+  /** Until when the client last waited for its own store, because a peer had another. */
+  surveyEndMs = -Infinity
   /** The addresses whose current connection leads to the client's store, and the checks in flight. */
   readonly #checked = new Set<Address>()
   readonly #checks = new Map<Address, Promise<void>>()
@@ -187,17 +188,17 @@ export class KnownNodes {
   }
 
   async #survey(): Promise<Map<Address, Located>> {
-    const { connections, logger, commandTimeoutMs } = this.#options
-    // Commands wait meanwhile, and must not time out because a lost machine is silent.
-    const timeoutMs = Math.min(surveyTimeoutMs, Math.ceil(commandTimeoutMs / 2))
+    const { connections, clock, logger } = this.#options
+    this.surveyEndMs = clock.now() + surveyTimeoutMs
     const responses = new Map<Address, Located>()
     const asked = this.places.map((address) =>
       connections
-        .ask(address, encodeLocateQuestion(), timeoutMs)
+        .ask(address, encodeLocateQuestion(), surveyTimeoutMs)
         .then((response) => responses.set(address, decodeLocated(response)))
         .catch((err: unknown) => logger.debug({ err, address }, 'cannot ask a node for its store')),
     )
     await Promise.all(asked)
+    this.surveyEndMs = clock.now()
     if (connections.isClosed) throw new TransportError('TRANSPORT_CLOSED', 'the client was closed')
     return responses
   }

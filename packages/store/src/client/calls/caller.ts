@@ -32,6 +32,8 @@ export interface CallerOptions {
   readonly appendFailure?: () => Error | undefined
   /** @default only a failure, a refusal or another leader sends a call again */
   readonly resends?: Resends
+  /** The end of the newest pause, in which `send` holds calls back. The timeout of an earlier call begins again there, once. */
+  readonly pausedUntilMs?: () => number
   /** Sends a command to the leader. */
   readonly send: (leaderId: number, request: CommandRequest, recipient: Recipient) => void
 }
@@ -282,9 +284,15 @@ export class Caller {
   }
 
   #expire(): void {
-    const nowMs = this.#options.clock.now()
+    const { clock, timeoutMs, pausedUntilMs } = this.#options
+    const nowMs = clock.now()
+    const extendedMs = (pausedUntilMs?.() ?? -Infinity) + timeoutMs
     let earliestMs = Infinity
     for (const call of this.#calls) {
+      if (!call.isExtended && call.dueMs < extendedMs) {
+        call.isExtended = true
+        call.dueMs = extendedMs
+      }
       if (call.dueMs > nowMs) earliestMs = Math.min(earliestMs, call.dueMs)
       else if (call.answered !== undefined) this.#resolve(call)
       else {

@@ -16,7 +16,8 @@ export class SentCall implements Asked, Ending {
   readonly input: Uint8Array
   readonly options: Asked['options']
   readonly onBehalfOf: Asked['onBehalfOf']
-  readonly dueMs: number
+  dueMs: number
+  isExtended = false
   readonly take: Asked['take']
   readonly resolve: Asked['resolve']
   readonly reject: Asked['reject']

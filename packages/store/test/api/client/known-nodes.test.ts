@@ -12,7 +12,6 @@ t.test('a lost request does not hold later ones beyond the check of the store', 
     peers: ['n1'],
     clock: manualClock(),
     logger: silentLogger,
-    commandTimeoutMs: 4_000,
     connections: {
       isClosed: false,
       forget() {},

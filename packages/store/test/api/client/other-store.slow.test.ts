@@ -190,9 +190,10 @@ t.test('a silent peer does not make the first command in another store time out'
   const { network, options, single } = site(t)
   const clock = manualClock()
   const ports = { transport: network.transport('client'), clock, logger: silentLogger }
-  const silent = await network.transport('n2').listen('n2', () => new Promise(() => {}))
+  let isAsked = false
+  const silent = await network.transport('n2').listen('n2', () => new Promise(() => (isAsked = true)))
   t.teardown(() => silent.close())
-  await using client = connectStore(sizable, { peers: ['n1', 'n2'], commandTimeoutMs: 2_000, ...ports })
+  await using client = connectStore(sizable, { peers: ['n1', 'n2'], commandTimeoutMs: 500, ...ports })
   await using first = await openStore(sizable, options('first', single['a store without peers']()))
   await client.execute.echo({ bytes: 1 })
   await clock.advance(2_000)
@@ -200,6 +201,13 @@ t.test('a silent peer does not make the first command in another store time out'
   await using other = await openStore(sizable, options('other', single['a store without peers']()))
   await other.barrier()
   const call = client.execute.echo({ bytes: 1 }).catch(({ code }) => code)
-  for (const _ of range(40)) await sleep(10).then(() => clock.advance(50))
+  await until(() => isAsked)
+  await clock.advance(1_900)
+  t.equal(
+    await Promise.race([call, sleep(50, 'waiting')]),
+    'waiting',
+    'a short timeout does not hasten the move',
+  )
+  await clock.advance(100)
   t.equal(await call, 'x')
 })
