@@ -79,7 +79,9 @@ export class TransferPace {
     const asked = this.maxBytes
     this.#hasTimedOut = false
     this.#stretch = clamp(Math.max(this.#stretch / 2, (2 * elapsedMs) / timeoutMs), 1, maxStretch)
-    const latencyMs = this.#latencyFor(bytes, elapsedMs)
+    // The first sample may have included connecting, so beating it says nothing about a queue. A leap stays cautious.
+    const replacesFirst = this.#fastestMs.length === 1 && !isOneOfFew
+    const latencyMs = Math.min(this.#latencyFor(bytes, elapsedMs), replacesFirst ? elapsedMs : Infinity)
     const targetMs = targetShare * (timeoutMs - latencyMs)
     // A piece that beats the latency shows that a queue has changed, which is as uncertain as a slower piece.
     const byRate = bytes * ratio(targetMs, Math.abs(elapsedMs - latencyMs))

@@ -156,7 +156,7 @@ t.test('each rule limits the growth', async (t) => {
   t.equal(growth([200, 212.5], 10_000, 200, true), 8, 'with jitter')
   t.equal(growth([200], 10_000, 200), 3.5, 'in a fleet')
   t.equal(growth([600], 10_000, 600), 3, 'in a distant fleet')
-  t.equal(growth([600], 10_000, 500), 1, 'a queue has changed')
+  t.equal(growth([600, 600], 10_000, 500), 1, 'a queue has changed')
 })
 
 t.test('the latency rises only after three slow small responses', async (t) => {
@@ -176,4 +176,11 @@ t.test('beyond `quickBytes`, the size grows fourfold', async (t) => {
   const pace = new TransferPace({ maxBytes: 4_194_304, timeoutMs: 2_000, quickBytes: 98_304 })
   const sizes = [1, 2].map(() => (pace.received(pace.maxBytes, 1), pace.maxBytes))
   t.same(sizes, [98_304, 393_216])
+})
+
+t.test('a first response that included connecting does not lower the size', async (t) => {
+  const pace = new TransferPace({ ...limits, timeoutMs: 2_000 })
+  pace.received(18, 1_200)
+  pace.received(16_384, 300)
+  t.equal(pace.maxBytes, 65_536)
 })
