@@ -189,7 +189,8 @@ export class Scheduler {
       isWatch: group.state === 'watching',
       isSuspect: states.isUncleared(offsets[0]!),
       failure,
-      ...(latestMs > 0 && { dueMs: latestMs }),
+      // Without deadlines, that time is only the end of a backoff. A refusal would repeat a successful call.
+      ...(spec.dueAt && latestMs > 0 && { dueMs: latestMs }),
       onReturn() {
         for (const offset of offsets) states.returned(offset)
         free()
