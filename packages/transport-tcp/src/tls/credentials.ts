@@ -75,7 +75,9 @@ export class NewestCredentials {
   readonly #logger: Logger
   #given: TlsCredentials
   #usable: TlsCredentials
-  #parsed: { readonly of: TlsCredentials; readonly validity: Validity | undefined } | undefined
+  #parsed:
+    | { readonly of: TlsCredentials; readonly staleAtMs: number; readonly validity: Validity | undefined }
+    | undefined
 
   /** @throws TypeError if the first credentials are unusable; any error of the source */
   constructor(source: TlsCredentialsSource, logger: Logger) {
@@ -95,8 +97,11 @@ export class NewestCredentials {
   }
 
   #validityOf(of: TlsCredentials, nowMs: number): Validity | undefined {
-    if (this.#parsed?.of !== of)
-      this.#parsed = { of, validity: firstToExpire(of.certificate, of.authorities, nowMs) }
+    if (this.#parsed?.of !== of || nowMs > this.#parsed.staleAtMs) {
+      const validity = firstToExpire(of.certificate, of.authorities, nowMs)
+      // An expired cross-certificate stops counting with its root. Parsing is slow, so it repeats at most once a minute.
+      this.#parsed = { of, validity, staleAtMs: Math.max(validity?.untilMs ?? Infinity, nowMs + 60_000) }
+    }
     return this.#parsed.validity
   }
 

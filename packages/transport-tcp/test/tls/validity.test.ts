@@ -73,3 +73,16 @@ t.test('an expired cross-certificate counts only while the bundle has its unexpi
     t.equal(isValid({ ...chain, authorities: `${authority.certificate}\n${earlier.certificate}` }), days < 0)
   }
 })
+
+t.test('a cross-certificate stops counting when its root expires', async (t) => {
+  let nowMs = Date.now()
+  const { key, certificate } = await authority.issue({ name: 'node', until: new Date(nowMs + 5 * dayMs) })
+  const earlier = await makeAuthority('Earlier authority', 1)
+  const cross = await earlier.delegate('Test authority', 1, authority.keyPair)
+  const authorities = `${authority.certificate}\n${earlier.certificate}`
+  const credentials = { key, authorities, certificate: `${certificate}\n${cross.certificate}` }
+  const transport = tcp({ tls: { credentials }, clock: { ...systemClock, wallTime: () => nowMs } })
+  t.ok(transport.certificateValidity!()!.untilMs < nowMs + 2 * dayMs)
+  nowMs += 2 * dayMs
+  t.ok(transport.certificateValidity!()!.untilMs > nowMs)
+})
