@@ -117,7 +117,7 @@ for (const [order, count] of [
     },
   )
 
-t.test('only the iterations beyond 256 poll briefly', async (t) => {
+t.test('beyond 256 iterations, no long poll keeps commands from a connection', async (t) => {
   const { clock, connect } = await quorum(t)
   const client = connect()
   const stop = new AbortController()
@@ -132,7 +132,7 @@ t.test('only the iterations beyond 256 poll briefly', async (t) => {
   await clock.advance(600)
   const polls = t.capture(ChangeServer.prototype, 'serve', Reflect.get(ChangeServer.prototype, 'serve'))
   await clock.advance(1_000)
-  t.equal(polls().length, 4 * 44)
+  t.equal(polls().length, 4 * 300)
   stop.abort()
   await clock.settle(Promise.all(following))
 })

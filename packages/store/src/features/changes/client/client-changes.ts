@@ -33,7 +33,7 @@ export interface ClientChangesPorts extends RetryPorts {
 
 /** The most milliseconds that a poll waits. A node that goes silent is left only after that. */
 const maxWaitMs = 12_000
-/** A connection serves a limited number of requests at a time. Further polls are brief and take turns, so that commands get through. */
+/** A connection serves a limited number of requests at a time. Beyond this many iterations, all polls take turns, so that commands get through. */
 const maxLongPolls = 256
 const briefMs = 250
 /** Milliseconds between two questions for the voters during a session. One for each poll would double its cost. */
@@ -76,7 +76,6 @@ export class ClientChanges {
   readonly #ports: ClientChangesPorts
   /** One for each running iteration. */
   readonly #running = new Set<AbortController>()
-  #longPolls = 0
   /** The node that has served last. */
   #place: string | undefined
   /** Resolves when `#place` has responded to the end of the last iteration. */
@@ -149,13 +148,11 @@ export class ClientChanges {
     let moves = this.#ports.moves()
     while (!signal.aborted) {
       const wasOpen = session.isOpen
-      const isLong = this.#longPolls < maxLongPolls
-      const waitMs = isLong ? Math.min(maxWaitMs, 3 * timeoutMs) : briefMs
-      this.#longPolls += Number(isLong)
+      const waitMs = this.#running.size > maxLongPolls ? briefMs : Math.min(maxWaitMs, 3 * timeoutMs)
       if (!wasOpen) verifiedMs = -Infinity
       let change: Awaited<ReturnType<RemoteSession['next']>> | undefined
       try {
-        change = await session.next(after, waitMs).finally(() => (this.#longPolls -= Number(isLong)))
+        change = await session.next(after, waitMs)
         // The pages of a store without peers do not name their origin.
         if (after !== undefined && moves !== this.#ports.moves()) change = 'other'
         moves = this.#ports.moves()
