@@ -1,5 +1,5 @@
 import { statfsSync } from 'node:fs'
-import { open, rm, statfs } from 'node:fs/promises'
+import { statfs } from 'node:fs/promises'
 import type { Clock } from '@quorate/base'
 import { LogError } from '../errors.ts'
 import type { DiskSpace } from '../options.ts'
@@ -20,20 +20,6 @@ export function diskSpaceOf(path: string): Space {
       const { bavail, bsize } = statfsSync(path)
       return bavail * bsize
     },
-  }
-}
-
-/** Whether a file at `path` can take `bytes`. Only a write shows a quota or a limit of the file size. */
-export async function canWrite(path: string, bytes: number): Promise<boolean> {
-  try {
-    await using file = await open(path, 'w')
-    // A crash must not leave the room in use.
-    await rm(path)
-    await file.writeFile(Buffer.alloc(bytes))
-    await file.datasync()
-    return true
-  } catch {
-    return false
   }
 }
 

@@ -59,9 +59,16 @@ export function chooseSegments(volume: Volume, policy: ReclaimPolicy): SegmentUs
 
 /**
  * Each opening that writes leaves a segment and a table, which every later opening reads. The newest ones are merged once there are
- * `atCount` of them. `maxBytes` bounds the time of a merge, in which an extent costs as much as `extentBytes` of batches.
+ * `atCount` of them, and `minRoomBytes` are free. `maxBytes` bounds the copy, in which an extent counts as `extentBytes`. It is far less
+ * than one write, because `statfs` does not show every quota, and LevelDB cannot open once a copy has exhausted one.
  */
-export const merging = { atCount: 24, minCount: 16, maxBytes: 4 * mebibyte, extentBytes: 1024 } as const
+export const merging = {
+  atCount: 24,
+  minCount: 16,
+  maxBytes: 256 * 1024,
+  extentBytes: 64,
+  minRoomBytes: 8 * mebibyte,
+} as const
 
 /** The small segments to merge, oldest first. */
 export function chooseSmallSegments(volume: Volume): SegmentUse[] {

@@ -96,14 +96,18 @@ t.test('when a merge is due', async (t) => {
   }
 })
 
-t.test('a log postpones a merge that a limit would fail', async (t) => {
-  const path = t.testdir()
-  await createLog({ path })
-  for (let start = 0; start < 23; start++) {
-    await using log = await openLog({ path })
-    await log.append([{ payload: randomBytes(60_000) }])
-  }
-  const program = `
+for (const [title, bytes, limitKiB, reported] of [
+  ['a merge that cannot write is reported, and the log still accepts appends', 8_000, 128, 'LOG_FAILED'],
+  ['opening does not copy larger segments, which could exhaust a quota', 60_000, 300, ''],
+] as const)
+  t.test(title, async (t) => {
+    const path = t.testdir()
+    await createLog({ path })
+    for (let start = 0; start < 23; start++) {
+      await using log = await openLog({ path })
+      await log.append([{ payload: randomBytes(bytes) }])
+    }
+    const program = `
     import { openLog } from '${import.meta.resolve('../../src/index.ts')}'
     const codes = new Set()
     for (let start = 0; start < 3; start++) {
@@ -111,8 +115,8 @@ t.test('a log postpones a merge that a limit would fail', async (t) => {
       await log.append([{ payload: Buffer.of(1) }])
     }
     console.log(...codes)`
-  const limited = ['-c', 'ulimit -f 1024; exec "$@"', '-', process.execPath, '-e', program, path]
-  t.equal(execFileSync('bash', limited, { encoding: 'utf8' }), '\n')
-  await using log = await openLog({ path })
-  t.equal(log.endOffset, 26)
-})
+    const limited = ['-c', `ulimit -f ${limitKiB}; exec "$@"`, '-', process.execPath, '-e', program, path]
+    t.equal(execFileSync('bash', limited, { encoding: 'utf8' }), `${reported}\n`)
+    await using log = await openLog({ path })
+    t.equal(log.endOffset, 26)
+  })
