@@ -21,7 +21,8 @@ const schema = `
 
 /** A Raft log in one SQLite file. `node:sqlite` is synchronous, so calls take effect in order, and each sync blocks the process. */
 export class SqliteLog implements RaftLog {
-  readonly acceptsAbstention = true
+  // oxlint-disable-next-line typescript/unbound-method -- only compared
+  readonly abstentionWrite: RaftLog['write'] = SqliteLog.prototype.write
   readonly #database: DatabaseSync
   #state: State
   #failure: Error | undefined

@@ -53,12 +53,11 @@ export interface RaftLog {
   /** `undefined` until the first write that carried one. */
   readonly hardState: HardState | undefined
   /**
-   * Whether the hard state may have a vote for node 2^31 − 1, and then another vote or none in the same epoch. A voter that may have
-   * lost its disk stores that until it has caught up, so that it starts no election after a restart.
-   *
-   * @default false
+   * Set it to `write` if that function accepts an abstention: a vote for node 2^31 − 1, and then another vote or none in the same epoch.
+   * A voter that may have lost its disk stores one until it has caught up, so that it starts no election after a restart.
+   * Raft only compares the two functions when it starts, so a wrapper of `write` does not inherit the declaration.
    */
-  readonly acceptsAbstention?: boolean
+  readonly abstentionWrite?: RaftLog['write']
 
   /**
    * Performs one change atomically.

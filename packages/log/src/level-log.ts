@@ -81,8 +81,9 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
     return this.stored.state.tail.epochs
   }
 
-  get acceptsAbstention(): boolean {
-    return true
+  get abstentionWrite(): api.Log['write'] {
+    // oxlint-disable-next-line typescript/unbound-method -- only compared
+    return LevelLog.prototype.write
   }
 
   get hardState(): HardState | undefined {

@@ -126,8 +126,9 @@ export class InMemoryLog implements MemoryLog {
     return this.storage.tail.epochs
   }
 
-  get acceptsAbstention(): boolean {
-    return true
+  get abstentionWrite(): MemoryLog['write'] {
+    // oxlint-disable-next-line typescript/unbound-method -- only compared
+    return InMemoryLog.prototype.write
   }
 
   get hardState(): HardState | undefined {

@@ -32,7 +32,8 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
     newest && nameOf(newest),
     options.skipsRetainedLog === true && wasSkipping(log, start),
   ]
-  const { hardState, acceptsAbstention } = log
+  const { hardState } = log
+  const acceptsAbstention = log.abstentionWrite === log.write
   const core = new Core(
     { config: options, hardState, acceptsAbstention, log: start.log, snapshot, isDeferred, random },
     { now: clock.now(), wallTime: clock.wallTime() },

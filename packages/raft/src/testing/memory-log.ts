@@ -18,12 +18,16 @@ export function memoryLog(): RaftLog {
 }
 
 class MemoryLog implements RaftLog {
-  readonly acceptsAbstention = true
   startOffset: Offset = 0
   endOffset: Offset = 0
   epochs: readonly EpochStart[] = []
   hardState: HardState | undefined
   #batches: Batch[] = []
+
+  get abstentionWrite(): RaftLog['write'] {
+    // oxlint-disable-next-line typescript/unbound-method -- only compared
+    return MemoryLog.prototype.write
+  }
 
   async write({
     truncateTo = this.endOffset,

@@ -111,6 +111,7 @@ export class Disk {
     this.#pending = []
     this.writingSinceMs = undefined
     this.appended = this.durable.clone()
+    const write: RaftLog['write'] = (change) => this.#write(log, change)
     return {
       get startOffset() {
         return log.startOffset
@@ -124,8 +125,8 @@ export class Disk {
       get hardState() {
         return log.hardState
       },
-      acceptsAbstention: true,
-      write: (write) => this.#write(log, write),
+      write,
+      abstentionWrite: write,
       read: (from, options) => this.#read(log, clock, from, options),
       deleteBefore: (offset) => this.#deleteBefore(log, offset),
       reset: (offset, epoch) => this.#reset(log, offset, epoch),

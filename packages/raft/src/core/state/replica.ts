@@ -27,7 +27,7 @@ const abstention: Vote = { id: maxNodeId, directoryId: '00000000-0000-0000-0000-
 export interface ReplicaStart {
   readonly config: CoreConfig
   readonly hardState: HardState | undefined
-  /** As the `RaftLog` declares it. @default false */
+  /** Whether the log declares an `abstentionWrite`. @default false */
   readonly acceptsAbstention?: boolean | undefined
   readonly log: LogStart
   /** The newest snapshot; the state machine has everything before its end, so that is committed. */
