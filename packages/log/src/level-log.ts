@@ -82,8 +82,7 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
   }
 
   get abstentionWrite(): api.Log['write'] {
-    // oxlint-disable-next-line typescript/unbound-method -- only compared
-    return LevelLog.prototype.write
+    return unwrappedWrite
   }
 
   get hardState(): HardState | undefined {
@@ -261,3 +260,6 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
     }
   }
 }
+
+// oxlint-disable-next-line typescript/unbound-method -- only compared
+const unwrappedWrite: api.Log['write'] = LevelLog.prototype.write

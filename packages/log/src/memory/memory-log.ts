@@ -127,8 +127,7 @@ export class InMemoryLog implements MemoryLog {
   }
 
   get abstentionWrite(): MemoryLog['write'] {
-    // oxlint-disable-next-line typescript/unbound-method -- only compared
-    return InMemoryLog.prototype.write
+    return unwrappedWrite
   }
 
   get hardState(): HardState | undefined {
@@ -376,3 +375,6 @@ function scrubbed(log: MemoryLog): ScrubSource {
     },
   }
 }
+
+// oxlint-disable-next-line typescript/unbound-method -- only compared
+const unwrappedWrite: MemoryLog['write'] = InMemoryLog.prototype.write

@@ -33,7 +33,7 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
     options.skipsRetainedLog === true && wasSkipping(log, start),
   ]
   const { hardState } = log
-  const acceptsAbstention = log.abstentionWrite === log.write
+  const acceptsAbstention = (): boolean => log.abstentionWrite === log.write
   const core = new Core(
     { config: options, hardState, acceptsAbstention, log: start.log, snapshot, isDeferred, random },
     { now: clock.now(), wallTime: clock.wallTime() },

@@ -25,8 +25,7 @@ class MemoryLog implements RaftLog {
   #batches: Batch[] = []
 
   get abstentionWrite(): RaftLog['write'] {
-    // oxlint-disable-next-line typescript/unbound-method -- only compared
-    return MemoryLog.prototype.write
+    return unwrappedWrite
   }
 
   async write({
@@ -110,3 +109,6 @@ function outOfRange(offset: Offset): Error {
   const message = `offset ${offset} is outside the log, or is not a batch boundary`
   return Object.assign(new RangeError(message), { code: 'LOG_OFFSET_OUT_OF_RANGE' })
 }
+
+// oxlint-disable-next-line typescript/unbound-method -- only compared
+const unwrappedWrite: RaftLog['write'] = MemoryLog.prototype.write

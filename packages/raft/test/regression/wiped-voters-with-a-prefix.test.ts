@@ -65,12 +65,12 @@ t.test('a late voter that restarts with a prefix still votes, and can lead later
   t.equal(await clock.settle(followers[0]!.transferLeadership(3)), 3)
 })
 
-t.test('a wrapper of write gets no abstention', async (t) => {
-  const { clock, open } = await earlyWrites(t, [1, 2])
-  const log = memoryLog()
-  const write = log.write.bind(log)
-  log.write = (change) => write(change)
-  open(3, 'late', log, 1)
-  await clock.advance(100)
-  t.same([log.endOffset, log.hardState?.vote], [2, undefined])
-})
+for (const place of ['instance', 'prototype'])
+  t.test(`a wrapper of write on the ${place} gets no abstention`, async (t) => {
+    const { clock, open } = await earlyWrites(t, [1, 2])
+    const log = memoryLog()
+    open(3, 'late', log, 1)
+    t.capture(place === 'instance' ? log : Object.getPrototypeOf(log), 'write', Reflect.get(log, 'write'))
+    await clock.advance(100)
+    t.same([log.endOffset, log.hardState?.vote], [2, undefined])
+  })

@@ -27,8 +27,8 @@ const abstention: Vote = { id: maxNodeId, directoryId: '00000000-0000-0000-0000-
 export interface ReplicaStart {
   readonly config: CoreConfig
   readonly hardState: HardState | undefined
-  /** Whether the log declares an `abstentionWrite`. @default false */
-  readonly acceptsAbstention?: boolean | undefined
+  /** Whether the log's `write` is its `abstentionWrite` now. Without it, the core stores no abstention. */
+  readonly acceptsAbstention?: (() => boolean) | undefined
   readonly log: LogStart
   /** The newest snapshot; the state machine has everything before its end, so that is committed. */
   readonly snapshot?: SnapshotId | undefined
@@ -84,7 +84,7 @@ export class Replica {
   #highWatermark: Offset
   /** One of the four fields above is not persisted yet. */
   #isHardStateNew = false
-  readonly #acceptsAbstention: boolean
+  readonly #acceptsAbstention: ReplicaStart['acceptsAbstention']
   #hasStoredAbstention: boolean
   /** The node that last timed out on this observer, and until when it is avoided. */
   #silent: { readonly peer: NodeId; readonly untilMs: number } | undefined
@@ -106,7 +106,7 @@ export class Replica {
     // A log may know a higher epoch than the hard state: entries and votes are not always written together.
     this.#epoch = Math.max(start.hardState?.epoch ?? 0, this.log.lastEpoch)
     this.#vote = start.hardState?.epoch === this.#epoch ? start.hardState.vote : undefined
-    this.#acceptsAbstention = start.acceptsAbstention === true
+    this.#acceptsAbstention = start.acceptsAbstention
     this.#hasStoredAbstention =
       this.#vote?.id === abstention.id && this.#vote.directoryId === abstention.directoryId
     if (this.#hasStoredAbstention) {
@@ -346,7 +346,7 @@ export class Replica {
   }
 
   get #abstains(): boolean {
-    return this.#acceptsAbstention && this.#mayBeWiped
+    return this.#mayBeWiped && this.#acceptsAbstention?.() === true
   }
 
   get #hardState(): HardState {
