@@ -11,6 +11,8 @@ export interface DirectoryLayout {
   readonly level: string
   /** LevelDB's directory while it is being made. */
   readonly levelAside: string
+  /** Written and deleted before a merge, to test for room. */
+  readonly probe: string
 }
 
 /** The layout of the log in the directory `path`. */
@@ -21,5 +23,6 @@ export function layoutOf(path: string): DirectoryLayout {
     highWater: join(path, 'high-water'),
     level: join(path, 'leveldb'),
     levelAside: join(path, 'leveldb.aside'),
+    probe: join(path, 'probe'),
   }
 }

@@ -60,7 +60,7 @@ export function chooseSegments(volume: Volume, policy: ReclaimPolicy): SegmentUs
 /**
  * Each opening that writes leaves a segment and a table, which every later opening reads. The newest ones are merged once there are
  * `atCount` of them, and `minRoomBytes` are free. `maxBytes` bounds the copy, in which an extent counts as `extentBytes`. It is far less
- * than one write, because `statfs` does not show every quota, and LevelDB cannot open once a copy has exhausted one.
+ * than one write, because the log may share a quota that `statfs` does not show.
  */
 export const merging = {
   atCount: 24,

@@ -74,6 +74,7 @@ t.test('when a merge is due', async (t) => {
   }
   t.ok(await merges(copy()), 'opening merges')
   t.notOk(await merges(copy(), { readOnly: true }), 'a reader does not')
+  t.notOk(await merges(copy(), { minFreeBytes: 0 }), 'nor does a log that does not measure its disk')
   t.notOk(
     await merges(copy(), { diskSpace: { freeBytes: async () => 2 ** 21 } }),
     'nor does a log on a full disk',
@@ -96,26 +97,48 @@ t.test('when a merge is due', async (t) => {
   }
 })
 
-for (const [title, bytes, limitKiB, reported] of [
-  ['a merge that cannot write is reported, and the log still accepts appends', 8_000, 128, 'LOG_FAILED'],
-  ['opening does not copy larger segments, which could exhaust a quota', 60_000, 300, ''],
+t.test('opening does not copy larger segments', async (t) => {
+  const path = t.testdir()
+  await createLog({ path })
+  for (let start = 0; start < 25; start++) {
+    await using log = await openLog({ path })
+    await log.append([{ payload: randomBytes(60_000) }])
+  }
+  t.ok(tablesIn(path).length >= 24)
+})
+
+/** As if the room were taken just after the probe. */
+const passProbe = `
+  await using file = await process.getBuiltinModule('fs/promises').open(process.execPath)
+  const prototype = Object.getPrototypeOf(file), { writeFile } = prototype
+  prototype.writeFile = async function (data) { if (data.length < 100_000) await writeFile.call(this, data) }`
+
+for (const [title, setUp, reported] of [
+  ['a log postpones a merge that a limit would fail', '', ''],
+  ['a merge that cannot write is reported, and the log still accepts appends', passProbe, 'LOG_FAILED'],
+  [
+    'another error of the probe is reported',
+    `process.getBuiltinModule('fs').mkdirSync(process.argv[1] + '/probe')`,
+    'EISDIR',
+  ],
 ] as const)
   t.test(title, async (t) => {
     const path = t.testdir()
     await createLog({ path })
     for (let start = 0; start < 23; start++) {
       await using log = await openLog({ path })
-      await log.append([{ payload: randomBytes(bytes) }])
+      await log.append([{ payload: randomBytes(8_000) }])
     }
     const program = `
     import { openLog } from '${import.meta.resolve('../../src/index.ts')}'
+    ${setUp}
     const codes = new Set()
     for (let start = 0; start < 3; start++) {
       await using log = await openLog({ path: process.argv[1], onError: ({ code }) => codes.add(code) })
       await log.append([{ payload: Buffer.of(1) }])
     }
     console.log(...codes)`
-    const limited = ['-c', `ulimit -f ${limitKiB}; exec "$@"`, '-', process.execPath, '-e', program, path]
+    const limited = ['-c', 'ulimit -f 128; exec "$@"', '-', process.execPath, '-e', program, path]
     t.equal(execFileSync('bash', limited, { encoding: 'utf8' }), `${reported}\n`)
     await using log = await openLog({ path })
     t.equal(log.endOffset, 26)
