@@ -128,7 +128,7 @@ export class Replica {
   }
 
   get vote(): Vote | undefined {
-    return this.#vote
+    return this.#vote ?? (this.#isAbstentionFinal ? abstention : undefined)
   }
 
   get highWatermark(): Offset {
@@ -261,6 +261,7 @@ export class Replica {
   enterEpoch(epoch: Epoch, vote: Vote | undefined): void {
     assertInvariant(epoch >= this.#epoch, 'a node never returns to an earlier epoch')
     assertInvariant(epoch > this.#epoch || this.#vote === undefined, 'a node votes once in an epoch')
+    this.#hasStoredAbstention = false
     this.#epoch = epoch
     this.#vote = vote
     this.#isHardStateNew = true
@@ -346,7 +347,12 @@ export class Replica {
   }
 
   get #abstains(): boolean {
-    return this.#mayBeWiped && this.#acceptsAbstention?.() === true
+    return this.#isAbstentionFinal || (this.#mayBeWiped && this.#acceptsAbstention?.() === true)
+  }
+
+  /** A log that no longer accepts abstentions takes a stored one for this epoch's vote, and may refuse a change. */
+  get #isAbstentionFinal(): boolean {
+    return this.#hasStoredAbstention && this.#acceptsAbstention?.() !== true
   }
 
   get #hardState(): HardState {
