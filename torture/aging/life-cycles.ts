@@ -61,6 +61,7 @@ async function quorumOf(place: Place, ids: readonly number[] = [1]) {
       ...common,
       id,
       path: join(place.path, String(id)),
+      mergeOnOpen: true,
       history: 'permanent',
       monitor: await monitorOf(place),
     })
@@ -183,7 +184,8 @@ export const lifeCycles: Readonly<Record<string, LifeCycle>> = {
     async prepare(place) {
       const { definition, openStore } = await shopOf(place)
       const monitor = await monitorOf(place)
-      const open = () => openStore(definition, { path: place.path, history: 'permanent', logger, monitor })
+      const open = () =>
+        openStore(definition, { path: place.path, mergeOnOpen: true, history: 'permanent', logger, monitor })
       let store = await open()
       return async (n) => {
         await store.execute.put({ n })

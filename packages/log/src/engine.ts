@@ -1,6 +1,5 @@
 import type { Clock, HardState } from '@quorate/base'
-import { type Admission, canWrite } from './disk/disk-space.ts'
-import { layoutOf } from './disk/layout.ts'
+import type { Admission } from './disk/disk-space.ts'
 import { LogError } from './errors.ts'
 import { Housekeeping } from './housekeeping/housekeeping.ts'
 import { policies } from './housekeeping/choose-segments.ts'
@@ -20,7 +19,6 @@ import { WriterMeter } from './writing/writer-meter.ts'
 
 /** The validated options that apply to a whole volume. */
 export interface EngineOptions extends WriterLimits {
-  readonly path?: string | undefined
   readonly clock: Clock
   readonly maxChunkBytes: number
   readonly housekeepingIntervalMs: number
@@ -111,13 +109,12 @@ export class Engine {
    * Merges the small segments of earlier openings. A process may end before any housekeeping runs, and without closing, so opening
    * calls this once it has found no damage. A caller's database is left alone, because its tables cannot be verified.
    *
-   * @returns false if a write has failed. The caller must open the log again, without a merge
+   * @returns false if a write has failed, as under a quota. The caller must open the log again, without a merge
    */
   async mergeSmallSegments(verifyTables: VerifyTables | undefined): Promise<boolean> {
-    const { path, maxChunkBytes } = this.#options
-    if (verifyTables !== undefined && path !== undefined)
+    if (verifyTables !== undefined)
       await this.#reclaimer
-        .mergeSmall(verifyTables, maxChunkBytes, (bytes) => canWrite(layoutOf(path).probe, bytes))
+        .mergeSmall(verifyTables, this.#options.maxChunkBytes)
         .catch((error: Error) => this.#options.onError(error))
     return this.writer.failure === undefined
   }

@@ -114,6 +114,7 @@ export const recoveryShape = {
     .int()
     .min(0)
     .default(64 * mebibyte),
+  mergeOnOpen: z.boolean().default(false),
   diskSpace: port<DiskSpace>('DiskSpace', 'freeBytes').optional(),
   clock: port<Clock>('Clock', 'now', 'wallTime', 'setTimer').default(backgroundClock),
 }
@@ -121,6 +122,12 @@ export const recoveryShape = {
 export const metricsShape = {
   metrics: port<Metrics>('Metrics', 'add', 'record').transform(unfailing).optional(),
 }
+
+/** The tables of a caller's database cannot be verified before a merge. */
+export const mergeNeedsPath = z.refine<{ readonly path?: string | undefined; readonly mergeOnOpen: boolean }>(
+  ({ path, mergeOnOpen }) => !mergeOnOpen || path !== undefined,
+  'mergeOnOpen requires path',
+)
 
 const openSchema = z
   .strictObject({
@@ -134,6 +141,7 @@ const openSchema = z
     ...recoveryShape,
     ...metricsShape,
   })
+  .check(mergeNeedsPath)
   .refine(onePlace, 'give either path or database')
 
 /** Where a log is: exactly one of `path` and `database`. */
@@ -191,6 +199,11 @@ export interface DatabaseOptions extends LegacyClockOptions {
   readonly highWaterIntervalMs?: number
   /** Batches are refused with LOG_DISK_FULL when less is free. 0 disables the check. @default 64 MiB */
   readonly minFreeBytes?: number
+  /**
+   * Merges the small segments of earlier openings, each of which slows the later ones. Set it if many short processes use the log.
+   * It requires `path`, and up to 12 MiB of temporary space, also under a quota that `diskSpace` does not report. @default false
+   */
+  readonly mergeOnOpen?: boolean
   /** Reports free disk space. @default the file system of `path`; with `database`, no check */
   readonly diskSpace?: DiskSpace
   /** For batches without a time, and for background work. @default the system clock */

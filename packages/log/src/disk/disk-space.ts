@@ -1,7 +1,5 @@
-import { createHash } from 'node:crypto'
 import { statfsSync } from 'node:fs'
-import { open, rm, statfs } from 'node:fs/promises'
-import { constants } from 'node:os'
+import { statfs } from 'node:fs/promises'
 import type { Clock } from '@quorate/base'
 import { LogError } from '../errors.ts'
 import type { DiskSpace } from '../options.ts'
@@ -22,24 +20,6 @@ export function diskSpaceOf(path: string): Space {
       const { bavail, bsize } = statfsSync(path)
       return bavail * bsize
     },
-  }
-}
-
-/** Whether a file at `path` can take `bytes`. Only a write shows a quota or a limit of the file size. */
-export async function canWrite(path: string, bytes: number): Promise<boolean> {
-  try {
-    await using file = await open(path, 'w')
-    // A crash must not leave the room in use.
-    await rm(path)
-    // A file system may compress zeros.
-    await file.writeFile(createHash('shake128', { outputLength: bytes }).digest())
-    await file.datasync()
-    return true
-  } catch (error) {
-    // Node.js has no `code` for EDQUOT.
-    const { code, errno } = error as NodeJS.ErrnoException
-    if (code === 'ENOSPC' || code === 'EFBIG' || errno === -constants.errno.EDQUOT) return false
-    throw error
   }
 }
 

@@ -11,8 +11,6 @@ export interface DirectoryLayout {
   readonly level: string
   /** LevelDB's directory while it is being made. */
   readonly levelAside: string
-  /** Written and deleted before a merge, to test for room. */
-  readonly probe: string
 }
 
 /** The layout of the log in the directory `path`. */
@@ -23,6 +21,5 @@ export function layoutOf(path: string): DirectoryLayout {
     highWater: join(path, 'high-water'),
     level: join(path, 'leveldb'),
     levelAside: join(path, 'leveldb.aside'),
-    probe: join(path, 'probe'),
   }
 }

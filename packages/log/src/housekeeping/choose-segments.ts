@@ -59,16 +59,9 @@ export function chooseSegments(volume: Volume, policy: ReclaimPolicy): SegmentUs
 
 /**
  * Each opening that writes leaves a segment and a table, which every later opening reads. The newest ones are merged once there are
- * `atCount` of them, and `minRoomBytes` are free. `maxBytes` bounds the copy, in which an extent counts as `extentBytes`. It is far less
- * than one write, because the log may share a quota that `statfs` does not show.
+ * `atCount` of them. `maxBytes` bounds the time of a merge, in which an extent costs as much as `extentBytes` of batches.
  */
-export const merging = {
-  atCount: 24,
-  minCount: 16,
-  maxBytes: 256 * 1024,
-  extentBytes: 64,
-  minRoomBytes: 8 * mebibyte,
-} as const
+export const merging = { atCount: 24, minCount: 16, maxBytes: 4 * mebibyte, extentBytes: 1024 } as const
 
 /** The small segments to merge, oldest first. */
 export function chooseSmallSegments(volume: Volume): SegmentUse[] {

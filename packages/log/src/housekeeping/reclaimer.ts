@@ -28,8 +28,6 @@ const maxMovedBytes = 4 * mebibyte
 const maxDeletedKeys = 16_384
 /** Bounds the extra disk space that the copies need before their originals are freed. */
 const maxBytesOfRound = 256 * mebibyte
-/** For summaries and manifests. The batches need three copies: the write-ahead log, a table and its compaction. */
-const mergeSlackBytes = 64 * 1024
 /** One block of a table. */
 const maxJoinedBytes = 16 * 1024
 
@@ -70,23 +68,16 @@ export class Reclaimer {
   }
 
   /**
-   * Merges the small segments of earlier openings, if there are many and the disk is known to have room.
+   * Merges the small segments of earlier openings, if there are many and the disk has room.
    *
    * @throws LOG_CORRUPT (the damaged segment stays), LOG_FAILED, LOG_IO, or what the file system throws
    */
-  mergeSmall(
-    verifyTables: VerifyTables,
-    maxChunkBytes: number,
-    canWrite: (bytes: number) => Promise<boolean>,
-  ): Promise<void> {
+  mergeSmall(verifyTables: VerifyTables, maxChunkBytes: number): Promise<void> {
     return this.#enqueue(async () => {
       const { volume, admission } = this.#parts
       const segments = chooseSmallSegments(volume)
       if (segments.length === 0) return
-      if (admission === undefined || (await admission.roomForCopies()) < merging.minRoomBytes) return
-      // A copy that exhausts a quota stays in LevelDB's write-ahead log, and LevelDB then has no room to open.
-      const liveBytes = segments.reduce((sum, use) => sum + use.liveBytes, 0)
-      if (!(await canWrite(Math.ceil(3 * liveBytes) + mergeSlackBytes))) return
+      if (admission !== undefined && (await admission.roomForCopies()) < 2 * merging.maxBytes) return
       // The merge deletes or rewrites these tables, which would remove the evidence of damage.
       const first = Math.min(segments[0]!.segment, volume.dropping[0] ?? Infinity)
       for await (const _ of verifyTables(volume.keys.segments(first).gte));

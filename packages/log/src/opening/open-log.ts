@@ -18,11 +18,7 @@ import { openStorage } from './open-storage.ts'
  *   `details.offset` is the first offset that cannot be trusted), LOG_DISK_FULL (no room to migrate), LOG_IO, TypeError
  *   for invalid options
  */
-export function openLog(options: OpenLogOptions): Promise<Log> {
-  return open(options, true)
-}
-
-async function open(options: OpenLogOptions, merges: boolean): Promise<Log> {
+export async function openLog(options: OpenLogOptions): Promise<Log> {
   const parsed = parseOpenOptions(withLegacyClock(options))
   const { name, clock, metrics, allowDamaged } = parsed
   const storage = await openStorage(name, parsed)
@@ -36,13 +32,13 @@ async function open(options: OpenLogOptions, merges: boolean): Promise<Log> {
       metrics,
       release: storage.release,
     })
-    if (merges && log.recovery.state !== 'damaged')
+    if (parsed.mergeOnOpen && log.recovery.state !== 'damaged')
       isWritable = await storage.engine?.mergeSmallSegments(storage.verifyTables)
   } catch (error) {
     await storage.release()
     throw error
   }
-  if (isWritable === false) return log.close().then(() => open(options, false))
+  if (isWritable === false) return log.close().then(() => openLog({ ...options, mergeOnOpen: false }))
   if (log.recovery.state !== 'damaged' || parsed.path === undefined || parsed.maxAuditBytes === everything)
     return log
   if (log.recovery.findings.some(({ kind }) => kind === 'table')) return log

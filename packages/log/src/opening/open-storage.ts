@@ -19,6 +19,7 @@ import type { OpenedDatabase } from './open-audited.ts'
 
 /** Validated options of `openLog` and `openLogSet`. Exactly one of `path` and `database` is given. */
 interface StorageOptions extends EngineOptions {
+  readonly path?: string | undefined
   readonly database?: LogDatabase | undefined
   readonly readOnly: boolean
   readonly maxAuditBytes: number

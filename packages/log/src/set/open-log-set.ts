@@ -17,11 +17,7 @@ import { StandaloneLogs } from './standalone-logs.ts'
  * @throws LOG_NOT_FOUND, LOG_LOCKED, LOG_NOT_WRITABLE, LOG_DAMAGED, LOG_DISK_FULL (no room to migrate), LOG_IO, TypeError
  *   for invalid options
  */
-export function openLogSet(options: OpenLogSetOptions): Promise<LogSet> {
-  return open(options, true)
-}
-
-async function open(options: OpenLogSetOptions, merges: boolean): Promise<LogSet> {
+export async function openLogSet(options: OpenLogSetOptions): Promise<LogSet> {
   const parsed = parseOpenSetOptions(withLegacyClock(options))
   const { maxBatchBytes, maxChunkBytes, segmentBytes, segmentMs, retentionBytes, retentionMs } = parsed
   const limits = { maxBatchBytes, maxChunkBytes, segmentBytes, segmentMs, retentionBytes, retentionMs }
@@ -29,8 +25,8 @@ async function open(options: OpenLogSetOptions, merges: boolean): Promise<LogSet
   const { engine, recovery, location } = storage
   const { database, clock, metrics } = parsed
   const standalone = database && new StandaloneLogs(database, parsed)
-  if (merges && (await engine?.mergeSmallSegments(storage.verifyTables)) === false)
-    return storage.release().then(() => open(options, false))
+  if (parsed.mergeOnOpen && (await engine?.mergeSmallSegments(storage.verifyTables)) === false)
+    return storage.release().then(() => openLogSet({ ...options, mergeOnOpen: false }))
   if (engine !== undefined) return new LevelLogSet({ storage, engine, limits, clock, metrics, standalone })
   await storage.release()
   if (recovery.state === 'damaged') throw damagedError(location, recovery.findings)

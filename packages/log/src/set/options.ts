@@ -4,6 +4,7 @@ import type { LogLimits } from '../level-log.ts'
 import {
   housekeepingShape,
   limitsShape,
+  mergeNeedsPath,
   metricsShape,
   nameSchema,
   onePlace,
@@ -27,6 +28,7 @@ const openSchema = z
     ...recoveryShape,
     ...metricsShape,
   })
+  .check(mergeNeedsPath)
   .refine(onePlace, 'give either path or database')
 
 const logShape = { maxBatchBytes: limitsShape.maxBatchBytes, ...segmentShape }

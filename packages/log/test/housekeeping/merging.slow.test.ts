@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { MemoryLevel } from 'memory-level'
 import t from 'tap'
 import { createLog, createLogSet, openLog, openLogSet } from '../../src/index.ts'
 import type { Log, OpenLogOptions } from '../../src/index.ts'
@@ -15,7 +16,12 @@ const textsOf = async (log: Log): Promise<string[]> =>
 const boundsOf = (log: Log) => log.segments.map((segment) => Object.assign({}, segment, { bytes: 0 }))
 
 t.test('many openings leave few tables, and the same log', async (t) => {
-  const options = { path: t.testdir(), segmentBytes: 2_000, onError: (error: Error) => t.error(error) }
+  const options = {
+    path: t.testdir(),
+    mergeOnOpen: true,
+    segmentBytes: 2_000,
+    onError: (error: Error) => t.error(error),
+  }
   await createLog({ path: options.path })
   const texts: string[] = []
   let bounds: unknown = []
@@ -36,7 +42,7 @@ t.test('a set keeps the order of its batches when its tables are merged', async 
   await createLogSet({ path })
   const texts: string[] = []
   for (let start = 0; start < 28; start++) {
-    await using set = await openLogSet({ path })
+    await using set = await openLogSet({ path, mergeOnOpen: true })
     for (const name of start % 3 === 0 ? ['a', 'b'] : ['b']) {
       if (start === 0) await set.create(name)
       await using log = await set.open(name)
@@ -54,6 +60,12 @@ t.test('a set keeps the order of its batches when its tables are merged', async 
   t.ok(tablesIn(path).length < 12)
 })
 
+t.test('a merge requires a path', async (t) => {
+  const options = { database: new MemoryLevel(), mergeOnOpen: true }
+  await t.rejects(openLog(options), /mergeOnOpen requires path/)
+  await t.rejects(openLogSet(options), /mergeOnOpen requires path/)
+})
+
 t.test('when a merge is due', async (t) => {
   const root = t.testdir()
   const due = `${root}/due`
@@ -69,12 +81,14 @@ t.test('when a merge is due', async (t) => {
     return path
   }
   const merges = async (path: string, options: Partial<OpenLogOptions> = {}): Promise<boolean> => {
-    await (await openLog({ path, ...options })).close()
+    await (await openLog({ path, mergeOnOpen: true, ...options })).close()
     return tablesIn(path).length < 20
   }
+  const plain = copy()
+  await (await openLog({ path: plain })).close()
+  t.ok(tablesIn(plain).length >= 23, 'opening copies nothing by default')
   t.ok(await merges(copy()), 'opening merges')
   t.notOk(await merges(copy(), { readOnly: true }), 'a reader does not')
-  t.notOk(await merges(copy(), { minFreeBytes: 0 }), 'nor does a log that does not measure its disk')
   t.notOk(
     await merges(copy(), { diskSpace: { freeBytes: async () => 2 ** 21 } }),
     'nor does a log on a full disk',
@@ -97,49 +111,23 @@ t.test('when a merge is due', async (t) => {
   }
 })
 
-t.test('opening does not copy larger segments', async (t) => {
+t.test('a merge that cannot write is reported, and the log still accepts appends', async (t) => {
   const path = t.testdir()
   await createLog({ path })
-  for (let start = 0; start < 25; start++) {
+  for (let start = 0; start < 23; start++) {
     await using log = await openLog({ path })
     await log.append([{ payload: randomBytes(60_000) }])
   }
-  t.ok(tablesIn(path).length >= 24)
-})
-
-/** As if the room were taken just after the probe. */
-const passProbe = `
-  await using file = await process.getBuiltinModule('fs/promises').open(process.execPath)
-  const prototype = Object.getPrototypeOf(file), { writeFile } = prototype
-  prototype.writeFile = async function (data) { if (data.length < 100_000) await writeFile.call(this, data) }`
-
-for (const [title, setUp, reported] of [
-  ['a log postpones a merge that a limit would fail', '', ''],
-  ['a merge that cannot write is reported, and the log still accepts appends', passProbe, 'LOG_FAILED'],
-  [
-    'another error of the probe is reported',
-    `process.getBuiltinModule('fs').mkdirSync(process.argv[1] + '/probe')`,
-    'EISDIR',
-  ],
-] as const)
-  t.test(title, async (t) => {
-    const path = t.testdir()
-    await createLog({ path })
-    for (let start = 0; start < 23; start++) {
-      await using log = await openLog({ path })
-      await log.append([{ payload: randomBytes(8_000) }])
-    }
-    const program = `
+  const program = `
     import { openLog } from '${import.meta.resolve('../../src/index.ts')}'
-    ${setUp}
     const codes = new Set()
     for (let start = 0; start < 3; start++) {
-      await using log = await openLog({ path: process.argv[1], onError: ({ code }) => codes.add(code) })
+      await using log = await openLog({ path: process.argv[1], mergeOnOpen: true, onError: ({ code }) => codes.add(code) })
       await log.append([{ payload: Buffer.of(1) }])
     }
     console.log(...codes)`
-    const limited = ['-c', 'ulimit -f 128; exec "$@"', '-', process.execPath, '-e', program, path]
-    t.equal(execFileSync('bash', limited, { encoding: 'utf8' }), `${reported}\n`)
-    await using log = await openLog({ path })
-    t.equal(log.endOffset, 26)
-  })
+  const limited = ['-c', 'ulimit -f 1024; exec "$@"', '-', process.execPath, '-e', program, path]
+  t.equal(execFileSync('bash', limited, { encoding: 'utf8' }), 'LOG_FAILED\n')
+  await using log = await openLog({ path })
+  t.equal(log.endOffset, 26)
+})

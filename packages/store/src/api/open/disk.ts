@@ -38,6 +38,7 @@ export interface DiskOptions extends Omit<LogScrubberOptions, 'log' | 'snapshots
   readonly outline: Outline
   readonly keepHistoryBytes: number
   readonly minFreeBytes: number
+  readonly mergeOnOpen: boolean
   readonly monitor?: StoreMonitor | undefined
 }
 
@@ -57,9 +58,11 @@ export async function openDisk(options: DiskOptions, parts: Closers): Promise<Di
   const layout = layoutOf(path)
   await checkOutline(layout.outline, outline)
   const log = parts.add(
-    await openLog({ path: layout.log, minFreeBytes: Math.ceil(logReserveShare * minFreeBytes) }).catch(
-      withStoreRemedy(path),
-    ),
+    await openLog({
+      path: layout.log,
+      minFreeBytes: Math.ceil(logReserveShare * minFreeBytes),
+      mergeOnOpen: options.mergeOnOpen,
+    }).catch(withStoreRemedy(path)),
   )
   const snapshots = parts.add(await openSnapshots({ directory: layout.snapshots, maxSnapshotBytes }))
   const { directoryId } = identity

@@ -116,6 +116,12 @@ export interface DirectoryOptions extends CommonOptions {
    */
   readonly minFreeBytes?: number
   /**
+   * Merges the small log segments of earlier starts, each of which slows the later ones. Set it in a command-line tool or a cron job.
+   * It needs up to 12 MiB of temporary space, also under a quota that `statfs` does not show.
+   * @default false
+   */
+  readonly mergeOnOpen?: boolean
+  /**
    * The rate at which a node that retains old log, for `history` or `keepHistoryBytes`, or that has disk tables, verifies it: after each start, and then
    * daily. Damage is reported as STORE_LOG_DAMAGED. 0 disables it.
    * @default 8 MiB
@@ -244,6 +250,7 @@ const directory = {
     .int()
     .min(0)
     .default(64 * 1024 * 1024),
+  mergeOnOpen: z.boolean().default(false),
   scrubBytesPerSecond: z.int().min(0).default(8_388_608),
 }
 type NodeOf = NonNullable<MemberOptions['nodeOf']>
@@ -277,6 +284,10 @@ const member = z
   .refine(({ id, path }) => id === undefined || path !== undefined, {
     error: '`path` is required when `id` is set: voters need durable storage',
     path: ['path'],
+  })
+  .refine(({ mergeOnOpen, path }) => !mergeOnOpen || path !== undefined, {
+    error: '`mergeOnOpen` requires a `path`',
+    path: ['mergeOnOpen'],
   })
   .refine(({ id, autoJoin }) => id !== undefined || !autoJoin, {
     error: '`autoJoin` requires an `id`: a node without one cannot vote',
