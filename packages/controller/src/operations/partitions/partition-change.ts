@@ -170,7 +170,7 @@ function elect(
   const favored = election === 'preferred' && isFit(replicas[0]!) ? replicas[0]! : before.leader
   const leader = isFit(favored) ? favored : replicas.find(isFit)
   if (leader !== undefined) return { leader, isUnclean: false }
-  const [last] = before.lastKnownElr
+  const last = lastResort(before, replicas)
   if (rules.hasEligibleLeaders && complete.length === 0 && last !== undefined && canLead(last)) {
     if (election === 'unclean' || !isCompared(replicas, last, rules)) return { leader: last, isUnclean: true }
   }
@@ -178,6 +178,12 @@ function elect(
   const isClosest = (id: number): boolean => isInDoubt(before, id) && rules.canLead(id)
   const any = election === 'unclean' ? (complete.find(isClosest) ?? replicas.find(canLead)) : undefined
   return any === undefined ? { leader: -1, isUnclean: false } : { leader: any, isUnclean: true }
+}
+
+/** The last leader. If a reassignment has removed it, only a sole replica takes its place, because nothing ranks several. */
+function lastResort({ lastKnownElr: [last] }: Partition, replicas: readonly number[]): number | undefined {
+  if (last === undefined || replicas.includes(last)) return last
+  return replicas.length === 1 ? replicas[0] : undefined
 }
 
 /** Without eligible leader replicas, the last member stays in the ISR, unless it has lost records and the logs can be compared. */

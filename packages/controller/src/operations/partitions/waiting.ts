@@ -47,7 +47,7 @@ export function waitingOf(view: ClusterView, partition: Partition): Waiting {
     return complete.length === 1
       ? waitFor(complete, `, which has every committed record; start it, or ${giveUp(complete)}`)
       : waitFor(complete, `, which have every committed record; start one of them, or ${giveUp(complete)}`)
-  const last = partition.lastKnownElr.filter(isRegistered)
+  const last = partition.lastKnownElr.filter((id) => isRegistered(id) && partition.replicas.includes(id))
   return last.length > 0
     ? waitFor(last, `, which led last; start it, or ${electUncleanly}`)
     : { brokers: [], message: `no replica is known to have every committed record; ${electUncleanly}` }
