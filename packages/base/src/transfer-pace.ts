@@ -17,7 +17,9 @@ const minBytes = 1_024
 const smallBytes = 2_048
 /** A traffic shaper may let fewer bytes than this pass at once, which hides its rate. */
 const burstBytes = 100_000
+/** The latency rises after this many slow small responses. A fleet needs more, because its own queue looks like latency. */
 const latencySamples = 3
+const fleetSamples = 32
 /** Shares of the timeout. */
 const targetShare = 0.25
 const safeShare = 0.7
@@ -40,7 +42,8 @@ const maxStretch = 64
  * 1. Until a small response has arrived, the next piece must fit 70% of the timeout even if none of the time was latency.
  * 2. After a response that is itself small, it must fit the whole timeout in that case.
  * 3. One of few transfers leaps if its peer is far or its piece was large, as far as the jitter of the latency allows.
- * 4. Any other follows rule 1, but may always triple, so that one more item fits at any distance.
+ * 4. Any other follows rule 1, but may always triple, so that one more item fits at any distance. With a latency above half the
+ *    timeout, a piece of 8 KiB or more may grow fourfold.
  *
  * An item that cannot be divided may exceed the size, so the timeout grows too: after repeated timeouts, and while responses are slow.
  */
@@ -81,7 +84,10 @@ export class TransferPace {
     this.#stretch = clamp(Math.max(this.#stretch / 2, (2 * elapsedMs) / timeoutMs), 1, maxStretch)
     // The first sample may have included connecting, so beating it says nothing about a queue. A leap stays cautious.
     const replacesFirst = this.#fastestMs.length === 1 && !isOneOfFew
-    const latencyMs = Math.min(this.#latencyFor(bytes, elapsedMs), replacesFirst ? elapsedMs : Infinity)
+    const latencyMs = Math.min(
+      this.#latencyFor(bytes, elapsedMs, isOneOfFew),
+      replacesFirst ? elapsedMs : Infinity,
+    )
     const targetMs = targetShare * (timeoutMs - latencyMs)
     // A piece that beats the latency shows that a queue has changed, which is as uncertain as a slower piece.
     const byRate = bytes * ratio(targetMs, Math.abs(elapsedMs - latencyMs))
@@ -94,12 +100,13 @@ export class TransferPace {
     const inTime = ratio(timeoutMs, elapsedMs)
     // So few samples show only about half of the range.
     const jitterMs = 2 * (Math.max(...this.#fastestMs) - latencyMs)
+    const leastGrowth = latencyMs > timeoutMs / 2 && bytes >= firstBytes / 2 ? usualGrowth : farGrowth
     let limit = clamp(quickBytes, bytes * usualGrowth, bytes * quickGrowth)
     if (!this.#hasSmallResponse) limit = Math.min(limit, bytes * safeShare * inTime)
     else if (bytes <= smallBytes) limit = Math.min(limit, asked * inTime)
     else if (isOneOfFew && (latencyMs >= farShare * timeoutMs || bytes > burstBytes))
       limit = bytes * clamp(ratio(targetMs, jitterMs), usualGrowth, maxLeap)
-    else limit = Math.min(limit, Math.max(bytes, asked) * Math.max(safeShare * inTime, farGrowth))
+    else limit = Math.min(limit, Math.max(bytes, asked) * Math.max(safeShare * inTime, leastGrowth))
     this.#resize(clamp(byRate, Math.min(bytes, asked) / maxDecline, Math.max(limit, asked)))
   }
 
@@ -117,14 +124,15 @@ export class TransferPace {
   }
 
   /** Records a response, and returns the latency to judge it by. */
-  #latencyFor(bytes: number, elapsedMs: number): number {
+  #latencyFor(bytes: number, elapsedMs: number, isOneOfFew: boolean): number {
     const before = Math.min(...this.#fastestMs)
     const isSmall = bytes <= smallBytes
     this.#hasSmallResponse ||= isSmall
     // Pieces this slow could hardly grow by rule 1. They shrink instead, until a small one tells a long link from a slow one.
     if (!this.#hasSmallResponse && Math.min(before, elapsedMs) > this.#limits.timeoutMs / 3) return 0
-    if (isSmall || elapsedMs < before)
-      this.#fastestMs = [...this.#fastestMs, elapsedMs].slice(-latencySamples)
+    // A latency that has risen holds the size at its minimum.
+    const samples = isOneOfFew || this.#bytes === minBytes ? latencySamples : fleetSamples
+    if (isSmall || elapsedMs < before) this.#fastestMs = [...this.#fastestMs, elapsedMs].slice(-samples)
     return isSmall || !this.#hasSmallResponse ? Math.min(...this.#fastestMs) : before
   }
 

@@ -155,13 +155,16 @@ t.test('each rule limits the growth', async (t) => {
   t.equal(growth([1], 131_072, 1, true), 16, 'one of few, and large')
   t.equal(growth([200, 212.5], 10_000, 200, true), 8, 'with jitter')
   t.equal(growth([200], 10_000, 200), 3.5, 'in a fleet')
-  t.equal(growth([600], 10_000, 600), 3, 'in a distant fleet')
+  t.equal(growth([400], 10_000, 400), 3, 'in a far fleet')
+  t.equal(growth([600], 10_000, 600), 4, 'beyond half the timeout')
   t.equal(growth([600, 600], 10_000, 500), 1, 'a queue has changed')
 })
 
-t.test('the latency rises only after three slow small responses', async (t) => {
-  t.equal(growth([0, 500, 500], 10_000, 500), 0.5)
-  t.equal(growth([0, 500, 500, 500], 10_000, 500), 3)
+t.test('the latency rises only after 3 slow small responses, or 32 in a fleet', async (t) => {
+  const after = (count: number, isOneOfFew: boolean) =>
+    growth([0, ...Array.from({ length: count }, () => 500)], 10_000, 500, isOneOfFew)
+  t.same([after(2, true), after(3, true)], [0.5, 16])
+  t.same([after(31, false), after(32, false)], [0.5, 3])
 })
 
 t.test('a size that has grown faster than usual is not kept after the transfer', async (t) => {
