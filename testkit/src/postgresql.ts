@@ -78,7 +78,7 @@ export async function startPostgresql(
     // What was killed holds its memory until its last process has noticed.
     while (!(await isReady((server = spawn(join(programs, 'postgres'), words, { ...user, cwd: home })))));
   }
-  const end = async (signal: 'SIGKILL' | 'SIGINT'): Promise<void> => {
+  const end = async (signal: 'SIGKILL' | 'SIGTERM'): Promise<void> => {
     if (server === undefined || server.exitCode !== null || server.signalCode !== null) return
     const ended = once(server, 'exit')
     server.kill(signal)
@@ -93,7 +93,10 @@ export async function startPostgresql(
     kill: () => end('SIGKILL'),
     start,
     async [Symbol.asyncDispose]() {
-      await end('SIGINT')
+      // `pool.end()` resolves before its connections have closed, and they emit an error if the server ends them first.
+      const force = setTimeout(() => server?.kill('SIGINT'), 2_000)
+      await end('SIGTERM')
+      clearTimeout(force)
       process.off('exit', quit)
       rmSync(home, { recursive: true, force: true })
     },
