@@ -56,6 +56,7 @@ export interface RaftLog {
    * Set it to `write` if that function accepts an abstention: a vote for node 2^31 − 1, and then another vote or none in the same epoch.
    * A voter that may have lost its disk stores one until it has caught up, so that it starts no election after a restart.
    * Raft only compares the two functions, so a wrapper or a bound copy of `write` does not inherit the declaration.
+   * Built-in logs have a getter: override it, or use `Object.defineProperty`.
    */
   readonly abstentionWrite?: RaftLog['write']
 

@@ -109,7 +109,7 @@ export class Engine {
    * Merges the small segments of earlier openings. A process may end before any housekeeping runs, and without closing, so opening
    * calls this once it has found no damage. A caller's database is left alone, because its tables cannot be verified.
    *
-   * @returns false if a write has failed, as under a quota. The caller must open the log again, without a merge
+   * @returns false if a write has failed. The caller must open the log again, without a merge
    */
   async mergeSmallSegments(verifyTables: VerifyTables | undefined): Promise<boolean> {
     if (verifyTables !== undefined)

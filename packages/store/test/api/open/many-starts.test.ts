@@ -18,3 +18,9 @@ t.test('a store merges the tables of earlier starts only with mergeOnOpen', asyn
   t.equal(store.image.rows.size, 26)
   t.ok(countTables() < 12)
 })
+
+t.test('mergeOnOpen without a path is refused', async (t) => {
+  await t.rejects(openStore(definition, { peers: { 1: 'localhost:0' }, mergeOnOpen: true }), {
+    message: /`mergeOnOpen` requires a `path`/,
+  })
+})

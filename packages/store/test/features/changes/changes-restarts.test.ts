@@ -117,7 +117,7 @@ for (const [order, count] of [
     },
   )
 
-t.test('beyond 256 iterations, no long poll keeps commands from a connection', async (t) => {
+t.test('beyond 256 iterations, no poll is held for more than 250 ms', async (t) => {
   const { clock, connect } = await quorum(t)
   const client = connect()
   const stop = new AbortController()
