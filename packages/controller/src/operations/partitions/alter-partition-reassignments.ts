@@ -7,6 +7,7 @@ import { topicNamed } from '../topics/find-topic.ts'
 import { faultOfReplicas } from '../topics/new-partitions.ts'
 import { eachPartition, topicList } from './each-partition.ts'
 import { changePartition } from './change-partition.ts'
+import { dropsAllLeaders } from './partition-change.ts'
 import { back, towards } from './reassignment.ts'
 import { type RulesByTopic, rulesByTopic } from './rules.ts'
 
@@ -68,10 +69,11 @@ function reassign(
     if (before.addingReplicas.length + before.removingReplicas.length === 0)
       return failure('NO_REASSIGNMENT_IN_PROGRESS', 'no reassignment is in progress')
     const { isUnclean, ...target } = back(before)
-    if (isUnclean && rules.election !== 'unclean')
+    const mayLoseRecords = isUnclean || dropsAllLeaders(before, before.isr, target.replicas!, rules)
+    if (mayLoseRecords && rules.election !== 'unclean')
       return failure(
         'INVALID_REPLICA_ASSIGNMENT',
-        'cannot cancel: none of the original replicas is in the ISR',
+        `cannot cancel: none of the original replicas is in the ISR${isUnclean ? '' : ' and online'}`,
       )
     changePartition(tx, before, { ...target, election: rules.election }, rules)
     return undefined

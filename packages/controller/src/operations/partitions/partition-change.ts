@@ -63,6 +63,7 @@ export function partitionChange(
       addingReplicas: target.addingReplicas ?? before.addingReplicas,
     },
     present,
+    (kept) => dropsAllLeaders(before, present, kept, rules),
   )
   const eligible = eligibleLeaders(before, assignment, target.lostReplica, rules)
   const { leader, isUnclean } = elect(before, assignment, eligible, target.election ?? 'online', rules)
@@ -106,6 +107,17 @@ export function isCompared(replicas: readonly number[], brokerId: number, rules:
   return rules.isRegistered(brokerId) ? reports(brokerId) : replicas.some(reports)
 }
 
+/** Whether some members of `isr` can lead, but none of those is among `replicas`. A fenced broker stays in the ISR for a while. */
+export function dropsAllLeaders(
+  before: Partition,
+  isr: readonly number[],
+  replicas: readonly number[],
+  rules: PartitionRules,
+): boolean {
+  const able = isr.filter((id) => rules.canLead(id, replicaDirectory(before, id)))
+  return able.length > 0 && !able.some((id) => replicas.includes(id))
+}
+
 /** Whether a member of the ISR cannot take part in replication for now, although it may have every committed record. */
 function isAbsent(before: Partition, brokerId: number, rules: PartitionRules): boolean {
   return isInDoubt(before, brokerId) || (rules.comparisonLevel(brokerId) > 1 && !rules.canLead(brokerId))
@@ -127,7 +139,11 @@ interface Assignment {
 }
 
 /** Completes a reassignment once the added replicas are in sync. It waits for the others only if the ISR would shrink without them. */
-function completed(assignment: Assignment, inSync: readonly number[]): Assignment {
+function completed(
+  assignment: Assignment,
+  inSync: readonly number[],
+  goesOffline: (replicas: readonly number[]) => boolean,
+): Assignment {
   const { removingReplicas, addingReplicas } = assignment
   if (removingReplicas.length + addingReplicas.length === 0) return assignment
   const stays = (id: number): boolean => !removingReplicas.includes(id)
@@ -136,7 +152,7 @@ function completed(assignment: Assignment, inSync: readonly number[]): Assignmen
   const remaining = inSync.filter(stays).length
   const needed = Math.min(replicas.length, assignment.isr.length - addingReplicas.length)
   if (remaining < Math.max(1, needed) || !addingReplicas.every((id) => inSync.includes(id))) return assignment
-  return { isr, replicas, removingReplicas: [], addingReplicas: [] }
+  return goesOffline(replicas) ? assignment : { isr, replicas, removingReplicas: [], addingReplicas: [] }
 }
 
 /** The replicas outside the ISR that have every committed record: those that left it when it was too small to commit more. */

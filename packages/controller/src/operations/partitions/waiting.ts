@@ -48,7 +48,8 @@ export function waitingOf(view: ClusterView, partition: Partition): Waiting {
       ? waitFor(complete, `, which has every committed record; start it, or ${giveUp(complete)}`)
       : waitFor(complete, `, which have every committed record; start one of them, or ${giveUp(complete)}`)
   const last = partition.lastKnownElr.filter((id) => isRegistered(id) && partition.replicas.includes(id))
-  return last.length > 0
+  // An eligible replica on an unregistered broker keeps the last leader from being elected.
+  return last.length > 0 && completeReplicas(partition).length === 0
     ? waitFor(last, `, which led last; start it, or ${electUncleanly}`)
     : { brokers: [], message: `no replica is known to have every committed record; ${electUncleanly}` }
 }
