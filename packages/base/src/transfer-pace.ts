@@ -8,6 +8,8 @@ interface TransferLimits {
   readonly firstBytes?: number
   /** Up to this size, one response may raise the size eightfold. @default 0 */
   readonly quickBytes?: number
+  /** The slow small responses after which a fleet takes a queue for latency. More need a peer that divides every item. @default 3 */
+  readonly fleetSamples?: number
 }
 
 /** The first request must also fit a link that a whole fleet shares. */
@@ -17,9 +19,8 @@ const minBytes = 1_024
 const smallBytes = 2_048
 /** A traffic shaper may let fewer bytes than this pass at once, which hides its rate. */
 const burstBytes = 100_000
-/** The latency rises after this many slow small responses. A fleet needs more, because its own queue looks like latency. */
+/** The latency rises after this many slow small responses. */
 const latencySamples = 3
-const fleetSamples = 32
 /** Shares of the timeout. */
 const targetShare = 0.25
 const safeShare = 0.7
@@ -130,6 +131,7 @@ export class TransferPace {
     this.#hasSmallResponse ||= isSmall
     // Pieces this slow could hardly grow by rule 1. They shrink instead, until a small one tells a long link from a slow one.
     if (!this.#hasSmallResponse && Math.min(before, elapsedMs) > this.#limits.timeoutMs / 3) return 0
+    const { fleetSamples = latencySamples } = this.#limits
     // A latency that has risen holds the size at its minimum.
     const samples = isOneOfFew || this.#bytes === minBytes ? latencySamples : fleetSamples
     if (isSmall || elapsedMs < before) this.#fastestMs = [...this.#fastestMs, elapsedMs].slice(-samples)

@@ -141,7 +141,7 @@ t.test(
 
 /** The factor by which a piece of `bytes` changes the size, after small responses that took `smallMs`. */
 function growth(smallMs: readonly number[], bytes: number, elapsedMs: number, isOneOfFew = false): number {
-  const pace = new TransferPace({ ...limits, maxBytes: Infinity, firstBytes: bytes })
+  const pace = new TransferPace({ ...limits, maxBytes: Infinity, firstBytes: bytes, fleetSamples: 32 })
   for (const ms of smallMs) pace.received(100, ms, isOneOfFew)
   pace.received(bytes, elapsedMs, isOneOfFew)
   return pace.maxBytes / bytes
@@ -165,6 +165,13 @@ t.test('the latency rises only after 3 slow small responses, or 32 in a fleet', 
     growth([0, ...Array.from({ length: count }, () => 500)], 10_000, 500, isOneOfFew)
   t.same([after(2, true), after(3, true)], [0.5, 16])
   t.same([after(31, false), after(32, false)], [0.5, 3])
+})
+
+t.test('by default, items that cannot be divided do not crawl after the latency has risen', async (t) => {
+  const pace = new TransferPace(limits)
+  for (const ms of [1, 260, 260, 260]) pace.received(100, ms)
+  for (let piece = 0; piece < 5; piece += 1) pace.received(Math.max(4_000, pace.maxBytes), 260)
+  t.equal(pace.maxBytes, limits.maxBytes)
 })
 
 t.test('a size that has grown faster than usual is not kept after the transfer', async (t) => {

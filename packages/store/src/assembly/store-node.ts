@@ -54,7 +54,6 @@ import { NodeStatus } from './node-status.ts'
 import { Purges } from '../node/purge/purges.ts'
 import { Tracer } from '../client/calls/tracer.ts'
 import { anonymous } from '@quorate/transport'
-import { payloadBytes } from '../protocol/frame-limit.ts'
 import { fitResponse } from '../protocol/messages/fit-response.ts'
 import { changesCommand } from '../features/changes/change-messages.ts'
 import { ChangeServer } from '../features/changes/node/change-server.ts'
@@ -297,7 +296,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const response = await dispatchMessage(message, {
       command: (request, recipient) => this.#requests.answer(request, asker, recipient),
       read: (read) =>
-        this.#reads.answer(read, asker, payloadBytes(maxFrameBytes), (request, room) => {
+        this.#reads.answer(read, asker, maxFrameBytes ?? Infinity, (request, room) => {
           // Every waiting client of `changes` asks again when the node closes. That is no failure to log.
           if (request.command !== changesCommand) this.#lifetime.assertOpen()
           return this.#requests.read(request, this.#published.newest.current, asker, room)

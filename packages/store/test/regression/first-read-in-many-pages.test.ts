@@ -1,14 +1,15 @@
 import { manualClock } from '@quorate/base/testing'
 import { silentLogger } from '@quorate/base'
+import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { remotePage } from '../../src/client/events/remote-pages.ts'
 import { Transfer } from '../../src/client/events/transfer.ts'
-import { openStore } from '../../src/index.ts'
+import { connectStore, openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { sizable } from '../support/notes.ts'
 
 t.test(
-  'a first read of 100 KB is one page in two slices, and a longer read begins with a small page',
+  'a first read of 100 KB is one page in three slices, and a longer read begins with a small page',
   async (t) => {
     await using store = await openStore(sizable, { path: t.testdir(), history: 'permanent' })
     const node: Any = store
@@ -25,8 +26,17 @@ t.test(
       return { events: entries.length, requests }
     }
     await store.execute.say({ count: 20, bytes: 5_000 })
-    t.same(await firstPage(), { events: 20, requests: 2 })
+    t.same(await firstPage(), { events: 20, requests: 3 })
     await store.execute.say({ count: 20, bytes: 5_000 })
     t.same(await firstPage(), { events: 3, requests: 1 })
   },
 )
+
+t.test('the slices of a read fit frames of 64 KiB', async (t) => {
+  const network = memoryNetwork({ maxFrameBytes: 65_536 })
+  const common = { peers: { 1: 'one' }, transport: network.transport('one'), logger: silentLogger }
+  await using store = await openStore(sizable, { ...common, id: 1, path: t.testdir(), history: 'permanent' })
+  await using client = connectStore(sizable, common)
+  await store.execute.say({ count: 20, bytes: 5_000 })
+  for (const read of ['first', 'second']) t.equal((await Array.fromAsync(client.events())).length, 20, read)
+})

@@ -48,6 +48,7 @@ export class PacedFetches {
     const { maxPayloadBytes, requestTimeoutMs, fetchTimeoutMs } = options
     this.#pace = new TransferPace({
       firstBytes: startBytes,
+      fleetSamples: 32,
       maxBytes: Math.min(maxPayloadBytes, maxFetchBytes),
       timeoutMs: Math.min(requestTimeoutMs, fetchTimeoutMs / 2),
     })

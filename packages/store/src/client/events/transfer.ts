@@ -16,8 +16,6 @@ export interface TransferOptions {
 
 const maxBytes = 4_194_304
 const minBytes = 2_048
-/** The first two responses then carry a read of 100 KB. */
-const quickBytes = 98_304
 const maxAttempts = 8
 /** A response that was given up still occupies the link, so a request is repeated until the node has been silent for this many timeouts. */
 const silentTimeouts = 2.5
@@ -35,7 +33,7 @@ export class Transfer {
 
   constructor(options: TransferOptions) {
     this.#options = options
-    this.#pace = new TransferPace({ maxBytes, quickBytes, timeoutMs: options.timeoutMs / 2 })
+    this.#pace = new TransferPace({ maxBytes, timeoutMs: options.timeoutMs / 2 })
   }
 
   /** Sends a read that may be repeated. After a timeout, it asks for less. */

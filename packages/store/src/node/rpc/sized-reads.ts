@@ -1,6 +1,6 @@
 import type { Clock, Random } from '@quorate/base'
 import type { Asker } from '../../protocol/asker.ts'
-import type { ResponseRoom } from '../../protocol/frame-limit.ts'
+import { payloadBytes, type ResponseRoom } from '../../protocol/frame-limit.ts'
 import { answerRead } from '../../protocol/messages/read-message.ts'
 import { decodeSizedRead, encodeSlice } from '../../protocol/messages/sized-read.ts'
 import type { CommandRequest, Reply } from '../../protocol/reply.ts'
@@ -32,16 +32,20 @@ export class SizedReads {
     this.#ports = ports
   }
 
-  /** @param maxBytes - what one frame carries @throws RangeError for a malformed message, and what `read` throws */
+  /** @throws RangeError for a malformed message, and what `read` throws */
   async answer(
     message: Uint8Array,
     asker: Asker | undefined,
-    maxBytes: number,
+    maxFrameBytes: number,
     read: (request: CommandRequest, room: ResponseRoom) => Reply | Promise<Reply>,
   ): Promise<Uint8Array> {
     const { clock, random } = this.#ports
     const sized = decodeSizedRead(message)
-    const pageBytes = Math.min(maxBytes, Math.max(minPageBytes, sized?.maxBytes ?? Infinity))
+    const maxBytes = payloadBytes(maxFrameBytes)
+    // A slice also fits a frame limit that is too low for other messages.
+    const askedBytes =
+      sized === undefined ? Infinity : Math.min(sized.maxBytes, maxFrameBytes - 2 * slackBytes)
+    const pageBytes = Math.min(maxBytes, Math.max(minPageBytes, askedBytes))
     const beganMs = clock.now()
     this.#evict()
     const respond = (): Promise<Uint8Array> =>

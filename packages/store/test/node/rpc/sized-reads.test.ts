@@ -35,7 +35,7 @@ function linked(bytesPerSecond: number) {
     new Promise((resolve, reject) => {
       clock.setTimer(timeoutMs, () => reject(new Error('late', { cause: new RpcError('RPC_TIMEOUT', '') })))
       void reads
-        .answer(message, undefined, 1_000_000, async (_, { pageBytes }) => {
+        .answer(message, undefined, 1_000_000 + 16_384, async (_, { pageBytes }) => {
           if (link.holdMs > 0) await new Promise<void>((wake) => clock.setTimer(link.holdMs, wake))
           return answered(link.eventBytes || pageBytes)
         })
