@@ -138,9 +138,10 @@ export function connectStore<D extends Definition>(
     places,
     clock,
     ask: (address) => nodes.leaderAt(address),
-    onFound: (found, isLate) => {
+    onFound: (found, isLate, showsLoss) => {
       // Each client listener names its own address. Every call moves there, or new calls would overtake those in flight.
       if (
+        (showsLoss && !isLate) ||
         found.term !== leader?.term ||
         found.leaderId !== leader.leaderId ||
         found.address !== leader.address

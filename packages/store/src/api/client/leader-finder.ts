@@ -9,8 +9,11 @@ export interface LeaderFinderOptions<Place> {
   readonly clock: Clock
   /** @returns the leader that the node there knows, if any @throws if it does not respond */
   readonly ask: (place: Place) => Promise<KnownLeader | undefined>
-  /** @param isLate - the response came after the next node was due to be asked */
-  readonly onFound: (leader: KnownLeader, isLate: boolean) => void
+  /**
+   * @param isLate - the response came after the next node was due to be asked
+   * @param showsLoss - the node has not responded to the previous question, so frames were lost
+   */
+  readonly onFound: (leader: KnownLeader, isLate: boolean, showsLoss: boolean) => void
 }
 
 /** Milliseconds between two questions: nodes need a while to notice that a leader is gone. */
@@ -23,6 +26,8 @@ const answerTimeoutMs = 500
 export class LeaderFinder<Place> {
   readonly #options: LeaderFinderOptions<Place>
   readonly #closed = new AbortController()
+  /** The newest question to each node, while it is in flight. */
+  readonly #questions = new Map<Place, { isPending: boolean }>()
   #next = 0
   /** Identifies the search in progress. */
   #current: object | undefined
@@ -46,10 +51,10 @@ export class LeaderFinder<Place> {
     const { places, clock, ask, onFound } = this.#options
     const { signal } = this.#closed
     const isOver = (): boolean => signal.aborted || this.#current !== search
-    const take = (leader: KnownLeader | undefined, askedMs: number): void => {
+    const take = (leader: KnownLeader | undefined, askedMs: number, showsLoss: boolean): void => {
       if (leader === undefined || isOver()) return
       this.#current = undefined
-      onFound(leader, clock.now() - askedMs >= answerTimeoutMs)
+      onFound(leader, clock.now() - askedMs >= answerTimeoutMs, showsLoss)
     }
     while (!isOver()) {
       if (this.#next > 0) await sleep(clock, askAgainMs, signal).catch(() => undefined)
@@ -57,13 +62,19 @@ export class LeaderFinder<Place> {
       const place = places[this.#next % places.length] as Place
       this.#next += 1
       const askedMs = clock.now()
+      const [previous, question] = [this.#questions.get(place), { isPending: true }]
+      this.#questions.set(place, question)
+      const response = ask(place).finally(() => {
+        question.isPending = false
+        if (this.#questions.get(place) === question) this.#questions.delete(place)
+      })
       // A node that fails is skipped, and the caller's deadline reports that no leader was found. A late response still counts,
       // because on a slow link every one is late.
       await within(
         clock,
         answerTimeoutMs,
-        ask(place).then(
-          (leader) => take(leader, askedMs),
+        response.then(
+          (leader) => take(leader, askedMs, previous?.isPending === true),
           () => undefined,
         ),
       )

@@ -3,7 +3,7 @@ import type { SentCall } from './sent-call.ts'
 
 /** Milliseconds without a response after which a call is overdue. */
 export const overdueMs = 500
-/** Each timeout of a call makes its next one this much longer. */
+/** Milliseconds between two checks of an overdue call. On a lossy link, each check sends it again. */
 export const overdueStepMs = 250
 /** A probe takes calls until their inputs have this many bytes. */
 const probeBytes = 4_096
@@ -51,8 +51,8 @@ export class Resends {
   take(calls: Iterable<SentCall>): SentCall[] {
     const nowMs = this.#clock.now()
     const { isLossy } = this
-    const isOverdue = ({ sentMs, timeouts }: SentCall): boolean =>
-      nowMs - sentMs >= (isLossy ? overdueStepMs : overdueMs + overdueStepMs * timeouts)
+    const isOverdue = ({ sentMs }: SentCall): boolean =>
+      nowMs - sentMs >= (isLossy ? overdueStepMs : overdueMs)
     const all = [...calls]
     const overdue = all.filter(isOverdue)
     let due = overdue.filter(({ sentMs }) => isLossy || sentMs < this.#answeredMs)
@@ -65,10 +65,7 @@ export class Resends {
       due = overdue.filter(({ input }) => (bytes += input.length) - input.length < probeBytes)
       this.#probe = due[0]
     }
-    for (const call of due) {
-      call.timeouts += 1
-      call.copy = call.attempt + 1
-    }
+    for (const call of due) call.copy = call.attempt + 1
     return due
   }
 }

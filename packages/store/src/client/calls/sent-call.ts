@@ -36,9 +36,8 @@ export class SentCall implements Asked, Ending {
   answered: Answer | undefined
   /** Attempts that the current leader has refused. */
   refusals = 0
-  /** In a client: when the current attempt was sent, how many attempts were overdue, and the attempt after the last of those. */
+  /** In a client: when the current attempt was sent, and the attempt that followed the last overdue one. */
   sentMs = 0
-  timeouts = 0
   copy = 0
   /** The last attempt went to this node as the leader. */
   wasLocal = false

@@ -119,7 +119,7 @@ t.test('a single command that is lost after a slow one is sent again at once', a
   await t.resolves(time.settle(call, 700))
 })
 
-for (const lossMs of [100, 1_000])
+for (const lossMs of [100, 1_000, 1_600, 2_700])
   t.test(`commands whose frames are lost for ${lossMs} ms run in their order`, async (t) => {
     const { client, time, network, node } = await connected(t, ['node-1'])
     network.block('client', 'node-1')
@@ -129,6 +129,21 @@ for (const lossMs of [100, 1_000])
     await time.settle(Promise.all(calls), 700)
     t.equal(node(1).image.notes.get(0).text, text + 49)
   })
+
+t.test('after a lost question for the leader, all commands are sent again without a probe', async (t) => {
+  const { client, time, network, faults, sent } = await connected(t, ['node-1'])
+  await time.settle(Promise.all([2, 3].map((id) => client.view(`node-${id}`))))
+  network.partition(['client'], ['node-1', 'node-2', 'node-3'])
+  const calls = range(50).map((id) => client.execute.put({ id, text }))
+  await time.advance(2_400)
+  const pause = sleep(time, 700)
+  for (const id of [2, 3]) faults(id).sync = () => pause
+  network.heal()
+  sent.length = 0
+  await time.advance(600)
+  t.ok(sent.reduce((sum, each) => sum + each.bytes, 0) > 50 * text.length)
+  await time.settle(Promise.all(calls))
+})
 
 t.test('a light client asks for the voters only when they have changed', async (t) => {
   const { client, sent, time, node } = await connected(t, ['node-1'])
