@@ -1,4 +1,5 @@
 import type { Logger } from '@quorate/base'
+import { finalBatch } from '../protocol/batch-codec.ts'
 import type { Follower, OrderedBatch } from '../protocol/ordering.ts'
 import type { EventHistory } from '../node/event-history.ts'
 import type { Observer } from '../node/metrics/observer.ts'
@@ -66,6 +67,7 @@ export function followerOf(parts: FollowingParts): Follower {
     retainFrom: () => history.retainFrom(),
     pendingPurge: () => replica.purge?.next?.position,
     excludesOlderReleases: () => replica.history?.generations !== undefined,
+    hasMoved: () => replica.folded.last.id === finalBatch,
     shouldLead,
     canSnapshot: () => replica.canSnapshot,
     snapshot: () => {

@@ -58,6 +58,8 @@ export interface Follower {
   retainFrom?(): Position | undefined
   /** The position of a batch that `Ordering.purge` will be called for, once {@link retainFrom} has passed it. */
   pendingPurge?(): Position | undefined
+  /** Whether `moveStore` has ended the store. @default false */
+  hasMoved?(): boolean
   /** Whether the log has records that stop every release up to 0.4, so that no such process follows it. @default false */
   excludesOlderReleases?(): boolean
   /**

@@ -56,6 +56,7 @@ export class OwnStore {
   /** Observers outlive their store, and a restore also leaves a minority of the voters behind. They still respond, but cannot elect a leader. */
   #remains(responses: ReadonlyMap<Address, Located>, mayBeRestored: boolean): boolean {
     const own = [...responses.values()].filter(({ storeId }) => storeId === this.id)
+    if (own.some(({ hasMoved }) => hasMoved)) return false
     if (own.some(({ leader, isObserver }) => leader !== undefined || !(mayBeRestored || isObserver)))
       return true
     // Without a leader, a voter of release 0.7 does not name its store.

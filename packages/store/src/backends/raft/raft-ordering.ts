@@ -61,6 +61,7 @@ export class RaftOrdering implements Ordering {
   readonly #fail: (error: Error) => void
   readonly #closing = new AbortController()
   #raft: RaftNode | undefined
+  #follower: Follower | undefined
   /** A purge overrides the option `keepHistoryBytes`. */
   #isPurging = false
   #loading: Promise<void> | undefined
@@ -138,6 +139,7 @@ export class RaftOrdering implements Ordering {
       pending: () => follower.pendingPurge?.(),
     })
     this.#raft = raft
+    this.#follower = follower
     // A start that resumes a checkpoint reads neither the snapshot nor the log after it.
     scrubber?.start(() => retainFrom() !== undefined || follower.resume !== undefined)
     // A principal that may fetch may read everything. Each command is authorized separately, and membership requests do not use
@@ -255,6 +257,7 @@ export class RaftOrdering implements Ordering {
         restoredAt,
         ready,
         isObserver: isObserver(this.raft),
+        hasMoved: this.#follower?.hasMoved?.() || undefined,
         offset,
       })
     }

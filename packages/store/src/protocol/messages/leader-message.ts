@@ -31,6 +31,8 @@ const located = z.object({
   restoredAt: z.int().nonnegative(),
   ready: z.boolean(),
   isObserver: z.boolean(),
+  /** Present if `moveStore` has ended the quorum's store. */
+  hasMoved: z.boolean().optional(),
   /** The offset of the node's image. Only a question of version 5 gets it. */
   offset: z.int().nonnegative().optional(),
   leader: leader.optional(),

@@ -135,6 +135,25 @@ t.test('a subscription continues in a store that has moved', async (t) => {
   t.match(await events.next(), { value: { data: { id: 1 } } })
 })
 
+t.test('a client follows its peer to the target of a move, while the source still runs', async (t) => {
+  const { options, connect, voter } = site(t)
+  const peers = { 1: 'n1', 2: 'n2', 3: 'n3' }
+  const nodes = await Promise.all(
+    [1, 2, 3].map((id) => openStore(sizable, options(`${id}`, voter(id, peers)))),
+  )
+  try {
+    await using client = connect(['n1'])
+    await client.execute.say({ from: 0, bytes: 1 })
+    await nodes[0]!.close()
+    await eventually('the others have a leader', () => nodes[1]!.barrier().then(() => true))
+    await using moved = await moveStore(nodes[1]!, options('moved', voter(1, { 1: 'n1' })))
+    await moved.execute.say({ from: 1, bytes: 1 })
+    t.same(await idsOf(client.events()), [0, 1])
+  } finally {
+    await Promise.all(nodes.map((node) => node.close()))
+  }
+})
+
 t.test('changes resets in another store without peers', async (t) => {
   const { options, connect, single } = site(t)
   await using client = connect(['n1'])
