@@ -29,7 +29,7 @@ export class OwnStore {
   }
 
   /** Takes the response of a peer, and moves to its store if that is due. */
-  async meet(address: Address, { storeId, restoredAt, leader }: Located): Promise<void> {
+  async meet(address: Address, { storeId, restoredAt, leader, hasMoved }: Located): Promise<void> {
     const { survey, onMoved, logger } = this.#options
     if (leader !== undefined) this.id ??= storeId
     const { id } = this
@@ -43,7 +43,7 @@ export class OwnStore {
     const fields = { code: 'STORE_CLUSTER_SPLIT', address, storeId: id, peerStoreId: storeId }
     // A node of release 0.7 does not say whether it was restored.
     const mayBeRestored = (restoredAt ?? Infinity) > this.#restoredAt
-    if (this.#remains(responses, mayBeRestored))
+    if (hasMoved === true || this.#remains(responses, mayBeRestored))
       return logger.warn(fields, `the node at ${address} belongs to another store, so the client avoids it`)
     if (!mayBeRestored) this.moves += 1
     this.id = storeId
@@ -56,7 +56,7 @@ export class OwnStore {
   /** Observers outlive their store, and a restore also leaves a minority of the voters behind. They still respond, but cannot elect a leader. */
   #remains(responses: ReadonlyMap<Address, Located>, mayBeRestored: boolean): boolean {
     const own = [...responses.values()].filter(({ storeId }) => storeId === this.id)
-    if (own.some(({ hasMoved }) => hasMoved)) return false
+    if (own.some(({ hasMoved }) => hasMoved === true)) return false
     if (own.some(({ leader, isObserver }) => leader !== undefined || !(mayBeRestored || isObserver)))
       return true
     // Without a leader, a voter of release 0.7 does not name its store.

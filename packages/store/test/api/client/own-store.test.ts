@@ -15,3 +15,10 @@ for (const [kind, restoredAt, moves] of [
     await store.meet('n1', { storeId: 'second', leader, ...(restoredAt !== undefined && { restoredAt }) })
     t.same([store.id, store.moves], ['second', moves])
   })
+
+t.test('a client does not return to the source of a move while the target is down', async (t) => {
+  const store = new OwnStore({ survey: async () => new Map(), onMoved() {}, logger: silentLogger })
+  await store.meet('n2', { storeId: 'target', leader })
+  await store.meet('n1', { storeId: 'source', leader, restoredAt: 0, hasMoved: true })
+  t.equal(store.id, 'target')
+})
