@@ -41,9 +41,6 @@ import { Tracer } from '../../client/calls/tracer.ts'
 import type { Ask } from '../../client/events/remote-pages.ts'
 import { Transfer } from '../../client/events/transfer.ts'
 
-/** Even a slow link carries a smaller request in time. */
-const smallRequestBytes = 8_192
-
 /** The commands and events of a store, for a process that keeps no replica. */
 export interface StoreClient<D extends Definition>
   extends Commands<D>, EventStreams<D>, Consuming<D>, AsyncDisposable {
@@ -138,10 +135,9 @@ export function connectStore<D extends Definition>(
     places,
     clock,
     ask: (address) => nodes.leaderAt(address),
-    onFound: (found, isLate, showsLoss) => {
+    onFound: (found, isLate, showsLoss, askedMs) => {
       // Each client listener names its own address. Every call moves there, or new calls would overtake those in flight.
       if (
-        (showsLoss && !isLate) ||
         found.term !== leader?.term ||
         found.leaderId !== leader.leaderId ||
         found.address !== leader.address
@@ -149,8 +145,9 @@ export function connectStore<D extends Definition>(
         leader = found
         return caller.leadership({ ...found, isOwn: false })
       }
+      if (showsLoss) resends.lost()
       // After a late response the link is slow, and sending the calls again would make it slower.
-      if (!isLate) caller.resendOverdue()
+      if (!isLate) caller.resendOverdue(askedMs)
       if (caller.isRefused) finder.search()
     },
   })
@@ -158,16 +155,11 @@ export function connectStore<D extends Definition>(
     async (leaderId, request) => {
       if (leader?.leaderId !== leaderId)
         throw new TransportError('TRANSPORT_UNREACHABLE', `the address of node ${leaderId} is unknown`)
-      const sentMs = clock.now()
       const addressed = leader
       // A silent leader may have been replaced.
       const late = repeat(clock, overdueMs, overdueStepMs, () => {
-        // The calls have moved, and their copies have their own timers.
-        if (leader !== addressed) return
-        finder.search()
-        // The search may be lost too.
-        const isDue = resends.isLossy || clock.now() - sentMs > 2 * overdueMs
-        if (isDue && request.length < smallRequestBytes) caller.resendOverdue()
+        // Calls that have moved to another leader have new timers.
+        if (leader === addressed) finder.search()
       })
       try {
         return await askOwn(leader.address, request)

@@ -13,7 +13,7 @@ export interface LeaderFinderOptions<Place> {
    * @param isLate - the response came after the next node was due to be asked
    * @param showsLoss - the node has not responded to the previous question, so frames were lost
    */
-  readonly onFound: (leader: KnownLeader, isLate: boolean, showsLoss: boolean) => void
+  readonly onFound: (leader: KnownLeader, isLate: boolean, showsLoss: boolean, askedMs: number) => void
 }
 
 /** Milliseconds between two questions: nodes need a while to notice that a leader is gone. */
@@ -54,7 +54,7 @@ export class LeaderFinder<Place> {
     const take = (leader: KnownLeader | undefined, askedMs: number, showsLoss: boolean): void => {
       if (leader === undefined || isOver()) return
       this.#current = undefined
-      onFound(leader, clock.now() - askedMs >= answerTimeoutMs, showsLoss)
+      onFound(leader, clock.now() - askedMs >= answerTimeoutMs, showsLoss, askedMs)
     }
     while (!isOver()) {
       if (this.#next > 0) await sleep(clock, askAgainMs, signal).catch(() => undefined)

@@ -129,9 +129,9 @@ export class Caller {
     return (this.#calls.oldest?.refusals ?? 0) > 0
   }
 
-  /** The leader is unchanged: sends the calls again whose frames may have been lost. */
-  resendOverdue(): void {
-    for (const call of this.#options.resends?.take(this.#calls) ?? []) this.#send(call)
+  /** The leader is unchanged: sends the calls again whose frames from before `askedMs` may have been lost. */
+  resendOverdue(askedMs: number): void {
+    for (const call of this.#options.resends?.take(this.#calls, askedMs) ?? []) this.#send(call)
   }
 
   /** This node has folded everything before `offset`. */
@@ -194,9 +194,9 @@ export class Caller {
       return this.#settle(call).reject(unknown(call, 'its input is too large to be sent again'))
     const wasUncertain = call.doubts > 1
     if (reply.kind === 'not-leader') call.doubts -= 1
-    const showsLoss = isCurrent && this.#options.resends?.answered(call)
+    const showsLoss = this.#options.resends?.answered(call, number)
     this.#take(call, reply, wasUncertain)
-    if (showsLoss === true) this.resendOverdue()
+    if (showsLoss === true) this.resendOverdue(call.sentMs)
   }
 
   /** An attempt that is still in flight at the deadline would turn a certain failure into an unknown outcome. */

@@ -3,7 +3,7 @@ import type { SentCall } from './sent-call.ts'
 
 /** Milliseconds without a response after which a call is overdue. */
 export const overdueMs = 500
-/** Milliseconds between two checks of an overdue call. On a lossy link, each check sends it again. */
+/** Milliseconds between two checks of an overdue call. */
 export const overdueStepMs = 250
 /** A probe takes calls until their inputs have this many bytes. */
 const probeBytes = 4_096
@@ -16,7 +16,7 @@ const lossyMs = 10_000
  * Chooses the calls that a client sends again to the same leader, because a transport may lose a frame silently.
  *
  * A slow leader looks the same at first. So only the oldest overdue calls are sent again, as a probe, and those that a later call
- * has overtaken. A copy that gets its response before its original proves a loss, and every overdue call is then sent again.
+ * has overtaken. A copy that gets its response before its original proves a loss, and every earlier attempt is then sent again.
  */
 export class Resends {
   readonly #clock: Clock
@@ -38,21 +38,30 @@ export class Resends {
     return this.#clock.now() - this.#lostMs < lossyMs
   }
 
-  /** The current attempt of `call` has its response. @returns whether that has made the link lossy, so that other calls are due */
-  answered(call: SentCall): boolean {
-    this.#answeredMs = Math.max(this.#answeredMs, call.sentMs)
-    if (call.attempt !== call.copy) return false
+  /** An attempt of `call` has its response. @returns whether that has made the link lossy, so that other calls are due */
+  answered(call: SentCall, attempt: number): boolean {
+    if (attempt === call.attempt) this.#answeredMs = Math.max(this.#answeredMs, call.sentMs)
+    if (attempt < call.firstCopy || attempt > call.lastCopy) return false
     const wasLossy = this.isLossy
-    this.#lostMs = this.#clock.now()
+    this.lost()
     return !wasLossy
   }
 
-  /** Takes the calls that the caller must send again now. */
-  take(calls: Iterable<SentCall>): SentCall[] {
+  /** A frame was lost. */
+  lost(): void {
+    this.#lostMs = this.#clock.now()
+  }
+
+  /**
+   * Takes the calls that the caller must send again now.
+   *
+   * @param askedMs - when the request was sent whose response has just arrived. Later attempts may still be queued behind it
+   */
+  take(calls: Iterable<SentCall>, askedMs: number): SentCall[] {
     const nowMs = this.#clock.now()
     const { isLossy } = this
     const isOverdue = ({ sentMs }: SentCall): boolean =>
-      nowMs - sentMs >= (isLossy ? overdueStepMs : overdueMs)
+      sentMs < askedMs && (isLossy || nowMs - sentMs >= overdueMs)
     const all = [...calls]
     const overdue = all.filter(isOverdue)
     let due = overdue.filter(({ sentMs }) => isLossy || sentMs < this.#answeredMs)
@@ -65,7 +74,10 @@ export class Resends {
       due = overdue.filter(({ input }) => (bytes += input.length) - input.length < probeBytes)
       this.#probe = due[0]
     }
-    for (const call of due) call.copy = call.attempt + 1
+    for (const call of due) {
+      if (call.attempt !== call.lastCopy) call.firstCopy = call.attempt + 1
+      call.lastCopy = call.attempt + 1
+    }
     return due
   }
 }

@@ -36,9 +36,10 @@ export class SentCall implements Asked, Ending {
   answered: Answer | undefined
   /** Attempts that the current leader has refused. */
   refusals = 0
-  /** In a client: when the current attempt was sent, and the attempt that followed the last overdue one. */
+  /** In a client: when the current attempt was sent, and the latest series of attempts that each followed an overdue one. */
   sentMs = 0
-  copy = 0
+  firstCopy = 0
+  lastCopy = -1
   /** The last attempt went to this node as the leader. */
   wasLocal = false
   /** How often this node has lost its leadership during an attempt. */
