@@ -131,7 +131,12 @@ export class Caller {
 
   /** The leader is unchanged: sends the calls again whose frames from before `askedMs` may have been lost. */
   resendOverdue(askedMs: number): void {
-    for (const call of this.#options.resends?.take(this.#calls, askedMs) ?? []) this.#send(call)
+    const { resends, clock } = this.#options
+    if (resends === undefined) return
+    // Never in this tick: in a bundle with the pending calls of a probe, the copies would be returned as pending and sent once more.
+    clock.setTimer(resends.delayMs, () => {
+      for (const call of resends.take(this.#calls, askedMs)) this.#send(call)
+    })
   }
 
   /** This node has folded everything before `offset`. */

@@ -9,6 +9,8 @@ export const overdueStepMs = 250
 const probeBytes = 4_096
 /** Milliseconds from a probe whose call has ended to the next, if several calls wait. Probing every call in a slow link's queue would keep it from draining. */
 const restMs = 2_000
+/** Milliseconds for which a probe's result may trail the response to a request that was queued behind it. */
+const commitMs = 50
 /** Milliseconds for which a lost frame marks the link as lossy. */
 const lossyMs = 10_000
 
@@ -45,6 +47,11 @@ export class Resends {
     const wasLossy = this.isLossy
     this.lost()
     return !wasLossy
+  }
+
+  /** Milliseconds to wait before {@link take}, so that a probe which has just arrived is not sent again. */
+  get delayMs(): number {
+    return this.#probe?.isOver === false && !this.isLossy ? commitMs : 0
   }
 
   /** A frame was lost. */
