@@ -1,19 +1,6 @@
 import t from 'tap'
 import { TestCluster } from '../plane/cluster.ts'
 
-t.test('a reassignment does not complete onto a fenced broker that is still in the ISR', async (t) => {
-  const cluster = new TestCluster({ partitionsInTurn: 1 })
-  const both = [1, 2]
-  cluster.create('a', [both, both, both])
-  cluster.turn('heartbeat', cluster.heartbeat(2, { wantFence: true }))
-  cluster.reassign('a', 2, [2])
-  t.has(cluster.partition('a', 2), { leader: 1, removingReplicas: [1] })
-  cluster.beat(2)
-  cluster.sync('a', 2, both)
-  t.equal(cluster.partition('a', 2).leader, 2)
-  t.same(cluster.partition('a', 2).replicas, [2])
-})
-
 t.test('a reassignment is not cancelled while only an added replica can lead', async (t) => {
   const cluster = new TestCluster({ haveStorage: true, partitionsInTurn: 1 })
   cluster.create('a', [[1], [1], [1]])

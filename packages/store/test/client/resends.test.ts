@@ -6,17 +6,19 @@ import type { Any } from '../../src/schema/definition/any.ts'
 t.test('any copy that overtakes its original proves a loss of earlier attempts only', async (t) => {
   const clock = manualClock()
   const resends = new Resends(clock)
-  const call: Any = { input: new Uint8Array(1), attempt: 0, firstCopy: 0, lastCopy: -1 }
+  const call: Any = { input: new Uint8Array(1), isOver: false, attempt: 0, firstCopy: 0, lastCopy: -1 }
   const send = (): void => {
     call.attempt += 1
     resends.sent(call)
   }
   send()
+  t.equal(resends.delayMs, 0)
   for (const _ of [2, 3]) {
     await clock.advance(500)
     resends.take([call], clock.now()).forEach(send)
   }
   t.equal(call.attempt, 3)
+  t.equal(resends.delayMs, 50, 'a probe may be about to commit')
   t.equal(resends.answered(call, 1), false)
   t.equal(resends.answered(call, 2), true)
   t.same(resends.take([call], call.sentMs), [])

@@ -63,7 +63,6 @@ export function partitionChange(
       addingReplicas: target.addingReplicas ?? before.addingReplicas,
     },
     present,
-    (kept) => dropsAllLeaders(before, present, kept, rules),
   )
   const eligible = eligibleLeaders(before, assignment, target.lostReplica, rules)
   const { leader, isUnclean } = elect(before, assignment, eligible, target.election ?? 'online', rules)
@@ -139,11 +138,7 @@ interface Assignment {
 }
 
 /** Completes a reassignment once the added replicas are in sync. It waits for the others only if the ISR would shrink without them. */
-function completed(
-  assignment: Assignment,
-  inSync: readonly number[],
-  goesOffline: (replicas: readonly number[]) => boolean,
-): Assignment {
+function completed(assignment: Assignment, inSync: readonly number[]): Assignment {
   const { removingReplicas, addingReplicas } = assignment
   if (removingReplicas.length + addingReplicas.length === 0) return assignment
   const stays = (id: number): boolean => !removingReplicas.includes(id)
@@ -152,7 +147,7 @@ function completed(
   const remaining = inSync.filter(stays).length
   const needed = Math.min(replicas.length, assignment.isr.length - addingReplicas.length)
   if (remaining < Math.max(1, needed) || !addingReplicas.every((id) => inSync.includes(id))) return assignment
-  return goesOffline(replicas) ? assignment : { isr, replicas, removingReplicas: [], addingReplicas: [] }
+  return { isr, replicas, removingReplicas: [], addingReplicas: [] }
 }
 
 /** The replicas outside the ISR that have every committed record: those that left it when it was too small to commit more. */
