@@ -76,7 +76,7 @@ export class ClientChanges {
   readonly #ports: ClientChangesPorts
   /** One for each running iteration. */
   readonly #running = new Set<AbortController>()
-  /** The node that has served last. */
+  /** The node that has served last, or the next one if it has become unreachable. */
   #place: string | undefined
   /** Resolves when `#place` has responded to the end of the last iteration. */
   #ending: Promise<void> | undefined
@@ -170,7 +170,13 @@ export class ClientChanges {
         if (signal.aborted) return
         void session.end()
         assertPassing(error, failures.set(place, error), places)
-        place = places[(places.indexOf(place) + 1) % places.length]!
+        const next = places[(places.indexOf(place) + 1) % places.length]!
+        // The caller may iterate again before another node has served.
+        if (errorCode(error) === 'STORE_UNREACHABLE' && this.#place === place) {
+          this.#place = next
+          this.#ending = undefined
+        }
+        place = next
         await (change === 'behind' ? waiting : retry).wait(error, signal)
         continue
       }
