@@ -13,6 +13,8 @@ import { openNatsTransport } from '../src/nats-transport.ts'
 
 const skip = findNats() === undefined && notInstalled
 const patience = { timeoutMs: 30_000 }
+/** Syncing 20 MB can outlast the default on a disk that other tests share. */
+const commandTimeoutMs = 60_000
 const ignore = (): void => undefined
 
 const blobs = table(1, { id: z.number(), data: z.string() }, { key: 'id' })
@@ -46,7 +48,7 @@ t.test(
     const peers = { 1: 'one', 2: 'two' }
     await using one = await openStore(
       { blobs, put },
-      { path: join(directory, '1'), id: 1, peers: { 1: peers[1] }, transport: first },
+      { path: join(directory, '1'), id: 1, peers: { 1: peers[1] }, transport: first, commandTimeoutMs },
     )
     const rows = Array.from({ length: 200 }, (_, id) => ({
       id,
@@ -71,7 +73,15 @@ t.test(
     })
     await using two = await openStore(
       { blobs, put },
-      { path: join(directory, '2'), id: 2, peers, start: 'join', autoJoin: true, transport },
+      {
+        path: join(directory, '2'),
+        id: 2,
+        peers,
+        start: 'join',
+        autoJoin: true,
+        transport,
+        commandTimeoutMs,
+      },
     )
     await until(() => restart !== undefined, patience)
     await restart
