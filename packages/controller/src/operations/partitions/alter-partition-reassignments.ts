@@ -7,8 +7,7 @@ import { topicNamed } from '../topics/find-topic.ts'
 import { faultOfReplicas } from '../topics/new-partitions.ts'
 import { eachPartition, topicList } from './each-partition.ts'
 import { changePartition } from './change-partition.ts'
-import { dropsAllLeaders } from './partition-change.ts'
-import { back, towards } from './reassignment.ts'
+import { back, dropsAllLeaders, towards } from './reassignment.ts'
 import { type RulesByTopic, rulesByTopic } from './rules.ts'
 
 const reassignment = {
@@ -69,7 +68,7 @@ function reassign(
     if (before.addingReplicas.length + before.removingReplicas.length === 0)
       return failure('NO_REASSIGNMENT_IN_PROGRESS', 'no reassignment is in progress')
     const { isUnclean, ...target } = back(before)
-    const mayLoseRecords = isUnclean || dropsAllLeaders(before, before.isr, target.replicas!, rules)
+    const mayLoseRecords = isUnclean || dropsAllLeaders(before, target.replicas!, rules)
     if (mayLoseRecords && rules.election !== 'unclean')
       return failure(
         'INVALID_REPLICA_ASSIGNMENT',

@@ -106,17 +106,6 @@ export function isCompared(replicas: readonly number[], brokerId: number, rules:
   return rules.isRegistered(brokerId) ? reports(brokerId) : replicas.some(reports)
 }
 
-/** Whether some members of `isr` can lead, but none of those is among `replicas`. A fenced broker stays in the ISR for a while. */
-export function dropsAllLeaders(
-  before: Partition,
-  isr: readonly number[],
-  replicas: readonly number[],
-  rules: PartitionRules,
-): boolean {
-  const able = isr.filter((id) => rules.canLead(id, replicaDirectory(before, id)))
-  return able.length > 0 && !able.some((id) => replicas.includes(id))
-}
-
 /** Whether a member of the ISR cannot take part in replication for now, although it may have every committed record. */
 function isAbsent(before: Partition, brokerId: number, rules: PartitionRules): boolean {
   return isInDoubt(before, brokerId) || (rules.comparisonLevel(brokerId) > 1 && !rules.canLead(brokerId))

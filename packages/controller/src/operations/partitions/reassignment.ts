@@ -1,4 +1,5 @@
-import type { PartitionTarget } from './partition-change.ts'
+import type { PartitionRules, PartitionTarget } from './partition-change.ts'
+import { replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 
 /** Starts a reassignment. The partition has both the old and the new replicas until the new ones have caught up. */
@@ -31,4 +32,14 @@ export function back({
     addingReplicas: [],
     isUnclean,
   }
+}
+
+/** Whether some members of the ISR can lead, but none of those is among `replicas`. A fenced broker stays in the ISR for a while. */
+export function dropsAllLeaders(
+  before: Partition,
+  replicas: readonly number[],
+  rules: PartitionRules,
+): boolean {
+  const able = before.isr.filter((id) => rules.canLead(id, replicaDirectory(before, id)))
+  return able.length > 0 && !able.some((id) => replicas.includes(id))
 }
