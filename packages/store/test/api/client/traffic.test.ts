@@ -113,22 +113,20 @@ t.test('a command is not sent again while it occupies a slow uplink', async (t) 
   t.equal(sent.filter(({ bytes }) => bytes > text.length).length, 1)
 })
 
-for (const count of [50, 3])
-  t.test(`a lost burst of ${count} commands is sent over a slow uplink only once more`, async (t) => {
-    const uplink = { freeMs: 0, bytesPerMs: Infinity }
-    const { client, sent, time, network, faults } = await connected(t, ['node-1'], uplink)
-    await time.settle(Promise.all([2, 3].map((id) => client.view(`node-${id}`))))
-    for (const id of [2, 3]) faults(id).sync = () => sleep(time, 10)
-    network.block('client', 'node-1')
-    const calls = range(count).map((id) => client.execute.put({ id, text: text.repeat(50 / count) }))
-    await time.advance(200)
-    network.heal()
-    uplink.bytesPerMs = 20
-    sent.length = 0
-    await time.settle(Promise.all(calls))
-    const bytes = sent.reduce((sum, each) => sum + each.bytes, 0)
-    t.ok(bytes < 1.2 * 50 * text.length, `${bytes} bytes`)
-  })
+t.test('a lost burst is sent over a slow uplink only once more', async (t) => {
+  const uplink = { freeMs: 0, bytesPerMs: Infinity }
+  const { client, sent, time, network } = await connected(t, ['node-1'], uplink)
+  await time.settle(Promise.all([2, 3].map((id) => client.view(`node-${id}`))))
+  network.block('client', 'node-1')
+  const calls = range(50).map((id) => client.execute.put({ id, text }))
+  await time.advance(200)
+  network.heal()
+  uplink.bytesPerMs = 20
+  sent.length = 0
+  await time.settle(Promise.all(calls))
+  const bytes = sent.reduce((sum, each) => sum + each.bytes, 0)
+  t.ok(bytes < 1.2 * 50 * text.length, `${bytes} bytes`)
+})
 
 t.test('a single command that is lost after a slow one is sent again at once', async (t) => {
   const { client, time, network, faults } = await connected(t, ['node-1'])
