@@ -125,12 +125,14 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
   t.ok(asksForVoters(fixture('voters-question')) && !asksForStore(fixture('voters-question')))
   t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-4/question'))
   t.same(Buffer.from(encodeProgressQuestion()), fixture('../leader-5/question'))
-  const node = { storeId: 'q', directoryId: 'd', restoredAt: 7, ready: true, isObserver: false, offset: 9 }
-  for (const folder of ['../leader-4', '../leader-5'])
-    t.same(
-      encodeLocated(fixture(`${folder}/question`), fixture('voters'), node),
-      fixture(`${folder}/response`),
-    )
+  const node = { storeId: 'q', directoryId: 'd', restoredAt: 7, ready: true, isObserver: false }
+  for (const folder of ['../leader-4', '../leader-5']) {
+    const question = fixture(`${folder}/question`)
+    t.same(encodeLocated(question, fixture('voters'), { ...node, offset: 9 }), fixture(`${folder}/response`))
+    const moved = fixture(`${folder}/response-moved`)
+    t.same(encodeLocated(question, fixture('voters'), { ...node, hasMoved: true, offset: 9 }), moved)
+    t.equal(decodeLocated(moved)?.hasMoved, true)
+  }
   t.match(decodeLocated(fixture('../leader-4/response')), {
     storeId: 'q',
     restoredAt: 7,
