@@ -150,5 +150,23 @@ t.test('a new iteration does not return to the node that the last one found unre
   network.block('client', 'one')
   t.equal((await clock.settle(first.next())).done, true)
   const second = client.changes({ tables: ['followed'] })[Symbol.asyncIterator]()
+  t.match(await clock.settle(second.next(), 1_000), { value: { reset: true } })
+})
+
+t.test('a new iteration returns to a node that has restarted, while the next one is silent', async (t) => {
+  const { clock, connect, network, restart } = await quorum(t)
+  const stop = new AbortController()
+  const client = connect()
+  const first = client.changes({ tables: ['followed'], signal: stop.signal })[Symbol.asyncIterator]()
+  await clock.settle(first.next())
+  network.block('client', 'two')
+  await restart(1, async () => {
+    const polling = first.next()
+    await clock.advance(100)
+    stop.abort()
+    await clock.settle(polling)
+  })
+  await clock.advance(5_000)
+  const second = client.changes({ tables: ['followed'] })[Symbol.asyncIterator]()
   t.match(await clock.settle(second.next(), 400), { value: { reset: true } })
 })

@@ -76,7 +76,7 @@ export class ClientChanges {
   readonly #ports: ClientChangesPorts
   /** One for each running iteration. */
   readonly #running = new Set<AbortController>()
-  /** The node that has served last, or the next one if it has become unreachable. */
+  /** The node that has served last. */
   #place: string | undefined
   /** Resolves when `#place` has responded to the end of the last iteration. */
   #ending: Promise<void> | undefined
@@ -137,7 +137,13 @@ export class ClientChanges {
         return this.#ports.ask(place, message, limitMs, verifies)
       },
     })
-    using _ = { [Symbol.dispose]: () => void (this.#ending = session.end()) }
+    /** The end of a session that has failed. The caller may iterate again before another node has served. */
+    let failed: { readonly place: string; readonly ending: Promise<void> } | undefined
+    using _ = {
+      [Symbol.dispose]: () => {
+        this.#ending = session.isOpen || failed?.place !== this.#place ? session.end() : failed?.ending
+      },
+    }
     using retry = new Retry(this.#ports, unreachable)
     using waiting = new Retry(this.#ports, ahead)
     /** By node, the failures since the last success. */
@@ -168,15 +174,9 @@ export class ClientChanges {
         if (change === 'lost' && wasLost) throw new Error(`the node at ${place} does not keep a session`)
       } catch (error) {
         if (signal.aborted) return
-        void session.end()
+        if (session.isOpen) failed = { place, ending: session.end() }
         assertPassing(error, failures.set(place, error), places)
-        const next = places[(places.indexOf(place) + 1) % places.length]!
-        // The caller may iterate again before another node has served.
-        if (errorCode(error) === 'STORE_UNREACHABLE' && this.#place === place) {
-          this.#place = next
-          this.#ending = undefined
-        }
-        place = next
+        place = places[(places.indexOf(place) + 1) % places.length]!
         await (change === 'behind' ? waiting : retry).wait(error, signal)
         continue
       }
@@ -187,6 +187,7 @@ export class ClientChanges {
       after = change.offset
       isOwn = true
       failures.clear()
+      failed = undefined
       waiting.succeeded()
       if (!wasLost) retry.succeeded()
       if (change.reset || change.rows.size > 0) yield { ...change, rows: chosen.byScope(change.rows) }
