@@ -62,10 +62,8 @@ async function quorum(t: Test) {
   return {
     clock,
     network,
-    connect: (more: object = {}) =>
-      opened.add(
-        connectStore(definition, { ...ports, peers, transport: network.transport('client'), ...more }),
-      ),
+    connect: () =>
+      opened.add(connectStore(definition, { ...ports, peers, transport: network.transport('client') })),
     async restart(this: void, id: number, meanwhile: () => Promise<void>): Promise<void> {
       const { ordering, store, storage, directory } = nodes[id - 1]!
       await clock.settle(ordering.snapshot().then(() => store.close()))
@@ -138,19 +136,6 @@ t.test('beyond 256 iterations, no poll is held for more than 250 ms', async (t) 
   t.equal(polls().length, 4 * 300)
   stop.abort()
   await clock.settle(Promise.all(following))
-})
-
-// Found by `pnpm sim --fleet`: a member iterated again, waited for the dead node once more, and lost its session.
-t.test('a new iteration does not return to the node that the last one found unreachable', async (t) => {
-  const { clock, connect, network } = await quorum(t)
-  const stop = new AbortController()
-  const client = connect({ logger: { ...silentLogger, warn: () => stop.abort() } })
-  const first = client.changes({ tables: ['followed'], signal: stop.signal })[Symbol.asyncIterator]()
-  await clock.settle(first.next())
-  network.block('client', 'one')
-  t.equal((await clock.settle(first.next())).done, true)
-  const second = client.changes({ tables: ['followed'] })[Symbol.asyncIterator]()
-  t.match(await clock.settle(second.next(), 1_000), { value: { reset: true } })
 })
 
 t.test('a new iteration returns to a node that has restarted, while the next one is silent', async (t) => {

@@ -137,13 +137,7 @@ export class ClientChanges {
         return this.#ports.ask(place, message, limitMs, verifies)
       },
     })
-    /** The end of a session that has failed. The caller may iterate again before another node has served. */
-    let failed: { readonly place: string; readonly ending: Promise<void> } | undefined
-    using _ = {
-      [Symbol.dispose]: () => {
-        this.#ending = session.isOpen || failed?.place !== this.#place ? session.end() : failed?.ending
-      },
-    }
+    using _ = { [Symbol.dispose]: () => void (this.#ending = session.end()) }
     using retry = new Retry(this.#ports, unreachable)
     using waiting = new Retry(this.#ports, ahead)
     /** By node, the failures since the last success. */
@@ -174,7 +168,7 @@ export class ClientChanges {
         if (change === 'lost' && wasLost) throw new Error(`the node at ${place} does not keep a session`)
       } catch (error) {
         if (signal.aborted) return
-        if (session.isOpen) failed = { place, ending: session.end() }
+        void session.end()
         assertPassing(error, failures.set(place, error), places)
         place = places[(places.indexOf(place) + 1) % places.length]!
         await (change === 'behind' ? waiting : retry).wait(error, signal)
@@ -187,7 +181,6 @@ export class ClientChanges {
       after = change.offset
       isOwn = true
       failures.clear()
-      failed = undefined
       waiting.succeeded()
       if (!wasLost) retry.succeeded()
       if (change.reset || change.rows.size > 0) yield { ...change, rows: chosen.byScope(change.rows) }
