@@ -160,7 +160,11 @@ export class ForkedArchive {
     const refusal = await restoreOutcome(this.#options, bucket, side, point)
     reach[refusal === undefined ? 'forkPointsRestored' : 'forkPointsRefused'] += 1
     const retainMs = side === this.copy ? shortRetainMs : this.#retainMs
-    const hasExpired = refusal?.code === 'STORE_ARCHIVE_GAP' && point.atMs <= time.nowMs - retainMs
+    // A node that lags may report a point long after a later one.
+    const isOld = [...side.points.values()].some(
+      ({ offset, atMs }) => offset >= point.offset && atMs <= time.nowMs - retainMs,
+    )
+    const hasExpired = refusal?.code === 'STORE_ARCHIVE_GAP' && isOld
     check(
       refusal === undefined || (mayRefuse && (refusal.code === 'STORE_ARCHIVE_LINEAGES' || hasExpired)),
       restoreRule,

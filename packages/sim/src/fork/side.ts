@@ -5,6 +5,8 @@ import type { readBatch } from '@quorate/store/testing'
 export interface KnownBatch {
   readonly header: ReturnType<typeof readBatch>
   readonly bytes: Uint8Array
+  /** Looked up when the batch is applied: a seeded id has only 32 random bits, so a later batch may repeat it. */
+  readonly previous?: KnownBatch | undefined
 }
 
 /** The status of a node has said that this point can be restored. */
@@ -35,12 +37,7 @@ export class Side {
   /** Oldest first. */
   get log(): KnownBatch[] {
     const log: KnownBatch[] = []
-    for (
-      let batch = this.#batches.get(this.#last.id);
-      batch;
-      batch = this.#batches.get(batch.header.previous)
-    )
-      log.push(batch)
+    for (let batch = this.#batches.get(this.#last.id); batch; batch = batch.previous) log.push(batch)
     return log.toReversed()
   }
 
@@ -60,7 +57,7 @@ export class Side {
   }
 
   onApplied(position: number, batch: KnownBatch): void {
-    this.#batches.set(batch.header.id, batch)
+    this.#batches.set(batch.header.id, { ...batch, previous: this.#batches.get(batch.header.previous) })
     this.#last = { id: batch.header.id, position }
   }
 
