@@ -1,7 +1,9 @@
+import { abandonedStop } from './data/abandoned-stop.ts'
+import { abstention } from './data/abstention.ts'
 import { addresses } from './data/addresses.ts'
 import { replicasInDoubt } from './data/doubt.ts'
 import { fleets } from './data/fleets.ts'
-import { log, logSet, raft } from './data/logs.ts'
+import { log, logSet, mergedLogs, raft } from './data/logs.ts'
 import { node } from './data/node.ts'
 import { partitions } from './data/partitions.ts'
 import { backup, coordination, migrated, store } from './data/stores.ts'
@@ -23,3 +25,6 @@ testFixture('witness', witness)
 testFixture('replicas-in-doubt', replicasInDoubt)
 testFixture('fleets', fleets)
 testFixture('addresses', addresses)
+testFixture('merged-logs', mergedLogs)
+testFixture('abstention', abstention)
+testFixture('abandoned-stop', abandonedStop)

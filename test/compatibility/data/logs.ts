@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import { createLog, createLogSet, type Log, openLog, openLogSet, openSnapshots } from '@quorate/log'
 import { isControlBatch, openRaft, type StateMachine } from '@quorate/raft'
@@ -55,6 +56,34 @@ export const logSet: Fixture = {
     await using set = await openLogSet({ path })
     const names = await set.names()
     return await Promise.all(names.map(async (name) => [name, await contentsOf(await set.open(name))]))
+  },
+}
+
+/** A log and a set whose small segments, one from each opening, have been merged. */
+export const mergedLogs: Fixture = {
+  async write(path) {
+    const [single, many] = [join(path, 'log'), join(path, 'set')]
+    for (const [fixture, directory] of [
+      [log, single],
+      [logSet, many],
+    ] as const)
+      await fixture.write(directory)
+    const openings = 30
+    for (let opening = 0; opening < openings; opening++) {
+      await using alone = await openLog({ path: single, mergeOnOpen: true })
+      await using set = await openLogSet({ path: many, mergeOnOpen: true })
+      await using member = await set.open(opening % 3 === 0 ? 'orders' : 'payments')
+      for (const opened of [alone, member]) {
+        const [last] = await opened.read(opened.endOffset - 2)
+        const payload = Buffer.from(`opening ${opening}`)
+        await opened.write({ batches: [{ ...last!, baseOffset: opened.endOffset, payload }] })
+      }
+    }
+    for (const directory of [single, many])
+      assert.ok(globSync('**/*.ldb', { cwd: directory }).length < openings / 2, `${directory} was merged`)
+  },
+  async read(path) {
+    return { log: await log.read(join(path, 'log')), set: await logSet.read(join(path, 'set')) }
   },
 }
 

@@ -1,6 +1,8 @@
 /** Writes every fixture, and the contents that this checkout reads from it, to the directory given as the argument. */
 import { cpSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { abandonedStop } from './abandoned-stop.ts'
+import { abstention } from './abstention.ts'
 import { addresses } from './addresses.ts'
 import { archive, archiveLineages, archiveOverlap, encryptedArchive, forkedArchive } from './archives.ts'
 import { consumerFailures, consumerTrial } from './consumer-failures.ts'
@@ -15,7 +17,7 @@ import { eventLines } from './event-lines.ts'
 import { toJson } from './fixture.ts'
 import { fleets } from './fleets.ts'
 import { continuedIndex, history, historyBackup } from './histories.ts'
-import { log, logSet, raft } from './logs.ts'
+import { log, logSet, mergedLogs, raft } from './logs.ts'
 import { node } from './node.ts'
 import { partitions } from './partitions.ts'
 import { afterPurge, beforePurge, duringPurge, shedding, storedTags } from './rewrites.ts'
@@ -69,6 +71,9 @@ const fixtures = {
   'consumer-trial': consumerTrial,
   'kept-tags': keptTags,
   'overtaken-consumers': overtakenConsumers,
+  'merged-logs': mergedLogs,
+  abstention,
+  'abandoned-stop': abandonedStop,
 }
 
 for (const [name, fixture] of Object.entries(fixtures)) {

@@ -1,5 +1,5 @@
 /** `pnpm check:previous [--jobs N] [--list] [PATH...]`: runs the public tests and examples of the last release on this checkout. */
-import { chmodSync, copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join, relative, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -59,9 +59,6 @@ function prepare(): void {
     writeFileSync(join(root, file), reporter + readFileSync(join(root, file), 'utf8'))
   replaceSources(root, head, selection)
   linkDependencies(root, head)
-  // The server of release 0.7 stops while a pool is still closing, which fails a test at random.
-  const server = 'testkit/src/postgresql.ts'
-  copyFileSync(join(head, server), join(root, server))
 }
 
 async function runAll(): Promise<void> {
