@@ -3,48 +3,80 @@ import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { resolve } from 'node:path'
+import { join, resolve } from 'node:path'
+import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
 import { buildBundles } from './build-bundles.ts'
 import { killTree } from './kill-tree.ts'
+import { endOfFile, type FileResult, resultOf } from './report.ts'
 
-/** The outcome of one test file. Counts are tap's assertions. */
-export interface FileResult {
-  readonly passed: number
-  readonly failed: number
-  /** The reason of each skipped test. */
-  readonly skips: readonly string[]
-  readonly seconds: number
-  /** What explains the failure; empty if the file passed. */
-  readonly details: string
-}
-
-/** Options of {@link runFile}. */
+/** Options of {@link runFile} and {@link runShared}. */
 export interface RunOptions {
   readonly cwd: string
+  /** For each file. */
   readonly timeoutSeconds: number
   readonly env: NodeJS.ProcessEnv
   /** Kills the test. */
   readonly signal: AbortSignal
 }
 
-const maxDetailLines = 150
+/** How a process has ended. */
+interface Ending {
+  /** What it wrote after the last {@link endOfFile}. */
+  readonly output: string
+  readonly seconds: number
+  /** Its exit code or signal, as text. */
+  readonly status: string
+}
+
 const tapManifest = import.meta.resolve('tap/package.json')
 const mockManifest = createRequire(tapManifest).resolve('@tapjs/mock/package.json')
 const mockLoader = new URL('dist/esm/import.mjs', pathToFileURL(mockManifest)).href
 const preload = import.meta.resolve('./preload.ts')
+export const preloadOption = `--import=${preload}`
+const ownProcess = import.meta.resolve('./own-process.ts')
+const sharedProcess = join(import.meta.dirname, 'shared-process.ts')
 let built: Promise<void> | undefined
 
 /** Runs a tap test file as a plain Node.js process, and kills every process that it leaves behind. */
-export async function runFile(
-  file: string,
+export async function runFile(file: string, options: RunOptions): Promise<FileResult> {
+  const needsMocks = readFileSync(resolve(options.cwd, file), 'utf8').includes('.mockImport')
+  const args = [needsMocks ? `--import=${mockLoader}` : preloadOption, `--import=${ownProcess}`, file]
+  const { output, seconds, status } = await runProcess(args, options)
+  return resultOf(file, output, seconds, status === 'exit code 0' ? undefined : status)
+}
+
+/** Runs test files in one process, and reports each when it ends. After a failure, the remaining files get a new process. */
+export async function runShared(
+  files: readonly string[],
+  options: RunOptions,
+  onResult: (file: string, result: FileResult) => void,
+): Promise<void> {
+  const left = [...files]
+  function report(output: string, seconds: number, fault?: string): void {
+    const file = left.shift()!
+    onResult(file, resultOf(file, output, seconds, fault))
+  }
+  while (left.length > 0 && !options.signal.aborted) {
+    const args = [preloadOption, sharedProcess, ...left]
+    const { output, seconds, status } = await runProcess(args, options, report)
+    if (left.length > 0) report(output, seconds, status)
+    else if (status !== 'exit code 0') {
+      // An `exit` listener has failed, and any of the files may have added it.
+      const name = `the process of ${files.join(', ')}`
+      onResult(name, resultOf(name, output, seconds, status))
+    }
+  }
+}
+
+async function runProcess(
+  args: readonly string[],
   { cwd, timeoutSeconds, env, signal }: RunOptions,
-): Promise<FileResult> {
+  onEndOfFile?: (output: string, seconds: number) => void,
+): Promise<Ending> {
   await (built ??= buildBundles())
-  const start = performance.now()
   const marker = randomUUID()
-  const needsMocks = readFileSync(resolve(cwd, file), 'utf8').includes('.mockImport')
-  const child = spawn(process.execPath, [`--import=${needsMocks ? mockLoader : preload}`, file], {
+  const child = spawn(process.execPath, args, {
     cwd,
     // With this variable tap keeps a test's directory, which it would otherwise remove before teardowns have closed it.
     env: {
@@ -53,42 +85,34 @@ export async function runFile(
       TAP_SAVE_FIXTURE: '1',
       QUORATE_TEST_FILE: marker,
       QUORATE_TEST_PRELOAD: preload,
+      QUORATE_TEST_RUNNER: String(process.pid),
+      // Support code sets this too, which would count as a change of a shared process's environment.
+      KAFKAJS_NO_PARTITIONER_WARNING: '1',
     },
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: process.platform !== 'win32',
   })
-  let output = ''
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (text) => (output += text))
-  const closed = once(child, 'close')
   const kill = (): void => killTree(child, `QUORATE_TEST_FILE=${marker}`)
   // tap reports its own timeout first, unless the test blocks the event loop.
   const timer = setTimeout(kill, timeoutSeconds * 1_100)
+  let start = performance.now()
+  const seconds = (): number => (performance.now() - start) / 1_000
+  let output = ''
+  for (const input of [child.stdout, child.stderr])
+    createInterface({ input }).on('line', (line) => {
+      if (onEndOfFile === undefined || line !== endOfFile) return void (output += `${line}\n`)
+      onEndOfFile(output, seconds())
+      output = ''
+      start = performance.now()
+      timer.refresh()
+    })
+  const closed = once(child, 'close')
   signal.addEventListener('abort', kill)
   if (signal.aborted) kill()
   const [exitCode, exitSignal] = await once(child, 'exit')
-  clearTimeout(timer)
   signal.removeEventListener('abort', kill)
   kill()
   await closed
-
-  const summary = /^# \{ total: .*\}$/gm.exec(output)?.[0] ?? ''
-  const count = (name: string): number => Number(new RegExp(`${name}: (\\d+)`).exec(summary)?.[1] ?? 0)
-  const skips = [...output.matchAll(/^(?: *ok \d+ - |1\.\.0)(.*?) ?# SKIP ?(.*)$/gm)].map(
-    ([, title = '', reason = '']) => reason || title,
-  )
-  const isComplete = exitCode === 0 && (summary !== '' || skips.length > 0)
-  const failed = Math.max(count('fail'), Number(!isComplete))
-  const ending = `${file} ended with ${exitSignal ?? `exit code ${exitCode}`}`
-  const details = failed === 0 ? '' : `${failureLines(output).join('\n')}\n${ending}`
-  return { passed: count('pass'), failed, skips, seconds: (performance.now() - start) / 1_000, details }
-}
-
-/** The output without passed assertions and TAP's framing. */
-function failureLines(output: string): string[] {
-  const lines = output
-    .split('\n')
-    .filter((line) => !/^ *(ok \d|# Subtest|1\.\.\d|TAP version|# time=|$)/.test(line))
-  const omitted = lines.length - maxDetailLines
-  return omitted > 0 ? [...lines.slice(0, maxDetailLines), `(${omitted} more lines)`] : lines
+  clearTimeout(timer)
+  return { output, seconds: seconds(), status: exitSignal ?? `exit code ${exitCode}` }
 }

@@ -1,3 +1,4 @@
+// Own process: it subscribes to diagnostics channels for good.
 import { subscribe } from 'node:diagnostics_channel'
 import { readFileSync } from 'node:fs'
 import { sleep } from '@quorate/base'

@@ -1,3 +1,4 @@
+// Own process: it checks which addons an import loads.
 import { basename } from 'node:path'
 import t from 'tap'
 import type * as Memory from '../src/memory/index.ts'

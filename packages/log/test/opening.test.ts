@@ -1,3 +1,4 @@
+// Own process: it changes the user of the process.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, existsSync, readdirSync, rmSync, truncateSync } from 'node:fs'

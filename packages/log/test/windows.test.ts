@@ -1,3 +1,4 @@
+// Own process: it replaces members of `process`.
 import * as files from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'

@@ -1,8 +1,9 @@
-import { openStore } from '@quorate/store'
+// Own process: it imports other test files, and changes where they run.
 import { findEtcd, notInstalled, startEtcd } from '@quorate/testkit/etcd'
 import t from 'tap'
 import { places, sharedPlace } from '../../store/test/programs/everywhere.ts'
 import { etcd } from '../src/index.ts'
+import { openStore } from '../../store/test/support/patient.ts'
 
 if (findEtcd() === undefined) t.pass('skipped', { skip: notInstalled })
 else {

@@ -1,3 +1,4 @@
+// Own process: it imports other test files, and changes where they run.
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import t from 'tap'

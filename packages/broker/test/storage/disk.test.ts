@@ -1,3 +1,4 @@
+// Own process: it replaces members of `process`.
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Own process: it replaces members of `process`.
 import { join } from 'node:path'
 import t from 'tap'
 import { createLog } from '../../src/index.ts'

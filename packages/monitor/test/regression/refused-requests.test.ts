@@ -1,14 +1,15 @@
+// Own process: it replaces functions of built-in modules.
 import fs from 'node:fs/promises'
 import { get } from 'node:https'
 import { syncBuiltinESMExports } from 'node:module'
 import { freeAddress } from '@quorate/base/testing'
-import { openStore } from '@quorate/store'
 import { until } from '@quorate/testkit'
 import { makeAuthority } from '@quorate/testkit/authority'
 import { scramCredential, scramMechanism } from '@quorate/transport'
 import t from 'tap'
 import { openMonitor } from '../../src/index.ts'
 import { common, definition } from '../notes.ts'
+import { openStore } from '../../../store/test/support/patient.ts'
 
 t.test('a member that is opening responds with 503', async (t) => {
   await using monitor = await openMonitor({ port: 0 })

@@ -1,3 +1,4 @@
+// Own process: it loads the core with open private fields.
 import t from 'tap'
 import { NodeModel } from './node-model.ts'
 import { clone, fingerprint, loadOpenCore } from './open-core.ts'

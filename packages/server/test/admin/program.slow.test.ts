@@ -1,10 +1,11 @@
+// Own process: it changes the environment.
 import { freePort } from '@quorate/base/testing'
 import { controller } from '@quorate/controller'
-import { openStore } from '@quorate/store'
 import t from 'tap'
 import { commandOutputs } from '../../src/admin/outputs.ts'
 import { run } from '../cli/quorate.ts'
 import { openCluster } from './cluster.ts'
+import { openStore } from '../../../store/test/support/patient.ts'
 
 type Path = keyof typeof commandOutputs
 

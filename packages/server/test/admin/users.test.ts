@@ -1,3 +1,4 @@
+// Own process: it changes the environment.
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
 import { PassThrough } from 'node:stream'
 import { controller } from '@quorate/controller'

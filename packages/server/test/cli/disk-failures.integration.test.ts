@@ -1,3 +1,4 @@
+// Own process: it replaces functions of built-in modules.
 import fs, { open, readdir } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Own process: it changes the environment.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freePort } from '@quorate/base/testing'

@@ -1,3 +1,4 @@
+// Own process: it changes the environment.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort } from '@quorate/base/testing'

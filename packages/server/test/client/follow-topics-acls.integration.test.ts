@@ -1,6 +1,6 @@
+// Own process: it changes the environment.
 import { join } from 'node:path'
 import { controller } from '@quorate/controller'
-import { connectStore } from '@quorate/store'
 import { eventually } from '@quorate/testkit'
 import t from 'tap'
 import { addAcls, removeAcls } from '../../src/admin/acls.ts'
@@ -8,6 +8,7 @@ import { readAccess } from '../../src/client/cluster-access.ts'
 import { run } from '../cli/quorate.ts'
 import { everything, password, securedCluster } from '../http/secured-cluster.ts'
 import { FollowedTopics, topicCommands, topicsIn } from './followed-topics.ts'
+import { connectStore } from '../../../store/test/support/patient.ts'
 
 const root = t.testdir()
 const both = ['controller', 'broker'] as const

@@ -1,3 +1,4 @@
+// Own process: it changes the environment.
 import { join } from 'node:path'
 import t from 'tap'
 import { loadConfig } from '../../src/config/load-config.ts'

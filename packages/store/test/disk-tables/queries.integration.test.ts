@@ -1,3 +1,4 @@
+// Own process: it imports other test files, and changes where they run.
 await import('./everything-on-disk.ts')
 await Promise.all(
   ['tables', 'indexes', 'narrow-queries', 'random-commands.slow'].map(

@@ -1,3 +1,4 @@
+// Own process: it changes the tuning of every event index.
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'

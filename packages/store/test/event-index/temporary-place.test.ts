@@ -1,3 +1,4 @@
+// Own process: it changes the environment.
 import { readdirSync } from 'node:fs'
 import t from 'tap'
 import { temporaryPlace } from '../../src/event-index/guarded-place.ts'

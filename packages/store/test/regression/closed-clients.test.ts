@@ -1,13 +1,15 @@
+// Own process: it measures memory.
 import { setImmediate } from 'node:timers/promises'
 import { silentLogger as logger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
 import { processHeap } from '../../src/api/open/process-heap.ts'
-import { command, connectStore, openStore, value } from '../../src/index.ts'
+import { command, value } from '../../src/index.ts'
 import { SharedReply } from '../../src/node/leader/pending-command.ts'
 import { Sessions } from '../../src/node/replica/sessions.ts'
 import { Answer } from '../../src/protocol/reply.ts'
+import { connectStore, openStore } from '../support/patient.ts'
 
 const count = value(1, z.int(), 0)
 const definition = {

@@ -1,3 +1,4 @@
+// Own process: it replaces functions of built-in modules.
 import fs from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Own process: it checks warnings that a process emits once.
 import { isDeepStrictEqual } from 'node:util'
 import t from 'tap'
 import { z } from 'zod'

@@ -1,3 +1,4 @@
+// Own process: it registers an extension of msgpackr.
 import { isDeepStrictEqual } from 'node:util'
 import * as fc from 'fast-check'
 import { addExtension, Unpackr } from 'msgpackr'

@@ -1,3 +1,4 @@
+// Own process: it checks warnings that a process emits once.
 import t from 'tap'
 import { z } from 'zod'
 import { table } from '../../src/index.ts'

@@ -1,3 +1,4 @@
+// Own process: it replaces members of `process`.
 import { createReadStream } from 'node:fs'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -13,7 +14,6 @@ import {
   exportBackup,
   exportStore,
   localOrdering,
-  openStore,
   restoreStore,
   table,
   value,
@@ -21,6 +21,7 @@ import {
 } from '../../../src/index.ts'
 import { bank, bytesOf, openBank } from '../../support/bank.ts'
 import { quick } from '../../support/memory-quorum.ts'
+import { openStore } from '../../support/patient.ts'
 
 const inMemory = async () => ({ log: localOrdering({ log: await openMemoryLog() }) })
 

@@ -1,3 +1,4 @@
+// Own process: it counts the promises of the process.
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { Caller } from '../../../src/client/calls/caller.ts'

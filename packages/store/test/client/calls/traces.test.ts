@@ -1,3 +1,4 @@
+// Own process: it installs global OpenTelemetry providers.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { tracingChannel } from 'node:diagnostics_channel'
 import { once } from 'node:events'
@@ -12,20 +13,12 @@ import { until } from '@quorate/testkit'
 import { RpcError } from '@quorate/transport'
 import t from 'tap'
 import { z } from 'zod'
-import {
-  command,
-  type CommandTrace,
-  connectStore,
-  entity,
-  event,
-  openStore,
-  openTelemetryTraces,
-  refuse,
-} from '../../../src/index.ts'
+import { command, type CommandTrace, entity, event, openTelemetryTraces, refuse } from '../../../src/index.ts'
 import { answerForwarded, Forwarder } from '../../../src/client/calls/forwarder.ts'
 import { replyOf } from '../../../src/protocol/reply.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 const block = (ms: number) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 const ofOrder = ({ order }: { order: string }) => [`order:${order}`]

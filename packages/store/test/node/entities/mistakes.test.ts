@@ -1,10 +1,12 @@
+// Own process: it checks warnings that a process emits once.
 import { freeAddress } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
-import { command, connectStore, entity, event, given, openStore } from '../../../src/index.ts'
+import { command, entity, event, given } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { ledger } from '../../support/ledger.ts'
 import { captureWarnings } from '../../support/warnings.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 const { Deposited } = ledger
 const permanent = { history: 'permanent', commandTimeoutMs: 60_000 } as const

@@ -1,3 +1,4 @@
+// Own process: it changes the environment.
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -6,10 +7,11 @@ import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { decodeEntry } from '../../../src/backends/shared/entry-codec.ts'
 import { nodeOf } from '../../../src/api/node-of.ts'
-import { advanceStore, openStore, sharedOrdering, type Store, StoreError } from '../../../src/index.ts'
+import { advanceStore, sharedOrdering, type Store, StoreError } from '../../../src/index.ts'
 import { centsOf, ledger } from '../../support/ledger.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { captureWarnings } from '../../support/warnings.ts'
+import { openStore } from '../../support/patient.ts'
 
 type Ledger = Store<typeof ledger>
 const listen = '127.0.0.1:0'
