@@ -11,10 +11,10 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
 }
 
 /** Runs the demonstration with the process's arguments. @returns the exit code */
-export async function main(): Promise<number> {
+export async function main(defaultTopics: string): Promise<number> {
   let options: Options | 'help'
   try {
-    options = parseOptions(process.argv.slice(2))
+    options = parseOptions(process.argv.slice(2), defaultTopics)
   } catch (error) {
     process.stderr.write(`error USAGE: ${(error as Error).message}. --help shows the options.\n`)
     return 2

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import type { ReadyMessage } from '@quorate/server'
 
-/** The path of the workspace's `quorate` program. */
-export const program = fileURLToPath(import.meta.resolve('@quorate/server/bin'))
+/** The path of the `quorate` program, which index.ts bundles beside this code. */
+export const program = fileURLToPath(new URL('quorate.js', import.meta.url))
 
 /** Runs a command of `quorate` to its end. @throws Error with its output if it fails */
 export async function quorate(...args: readonly string[]): Promise<void> {

@@ -1,4 +1,3 @@
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { securities, type Security } from './security.ts'
 
@@ -28,7 +27,7 @@ export const usage = `Usage: pnpm start [--topics FILE] [--rounds N] [--quiet] [
                  mtls: certificates for nodes and clients; scram: a password for clients (default: none)`
 
 /** Reads the command line. @throws Error that says what is wrong with it */
-export function parseOptions(argv: readonly string[]): Options | 'help' {
+export function parseOptions(argv: readonly string[], defaultTopics: string): Options | 'help' {
   const { values } = parseArgs({
     // pnpm passes a leading "--" through.
     args: argv[0] === '--' ? argv.slice(1) : [...argv],
@@ -50,6 +49,6 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
   if (security === undefined) {
     throw new Error(`--security must be one of ${securities.join(', ')}, not "${values.security}"`)
   }
-  const topics = values.topics ?? fileURLToPath(new URL('topics.yaml', import.meta.url))
+  const topics = values.topics ?? defaultTopics
   return { topics, rounds, quiet: values.quiet, keep: values.keep, security }
 }

@@ -15,7 +15,8 @@ export interface BankProcess {
   kill(): Promise<unknown>
 }
 
-const program = fileURLToPath(new URL('node.ts', import.meta.url))
+/** The bundle of node.ts. */
+const program = fileURLToPath(new URL('store-node.js', import.meta.url))
 
 /** Starts a node, in a process group of its own like those of the cluster. Its output goes to a file beside its directory. */
 export function startBankProcess(node: BankNode): BankProcess {
