@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto'
-import { command, copyStore, openStore, type Store, table } from '@quorate/store'
+import { command, copyStore, type Store, table } from '@quorate/store'
 import { until } from '@quorate/testkit'
 import { makeAuthority } from '@quorate/testkit/authority'
 import { findEtcd, notInstalled, startEtcd } from '@quorate/testkit/etcd'
@@ -8,6 +8,7 @@ import { z } from 'zod'
 import { checkRestore } from '../../store-postgresql/test/support/restore.ts'
 import { etcd, type EtcdTls } from '../src/index.ts'
 import { addUsers } from './support/users.ts'
+import { openStore } from '../../store/test/support/patient.ts'
 
 const skip = findEtcd() === undefined && notInstalled
 

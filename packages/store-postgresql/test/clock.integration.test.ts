@@ -1,10 +1,10 @@
 import { silentLogger, systemClock } from '@quorate/base'
-import { openStore } from '@quorate/store'
 import { until } from '@quorate/testkit'
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import t from 'tap'
 import { postgresql } from '../src/index.ts'
+import { openStore } from '../../store/test/support/patient.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 

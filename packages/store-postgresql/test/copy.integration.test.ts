@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
-import { command, openStore, table } from '@quorate/store'
+import { command, table } from '@quorate/store'
 import { guideProject } from '@quorate/testkit'
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
@@ -10,6 +10,7 @@ import t from 'tap'
 import { z } from 'zod'
 import { postgresql } from '../src/index.ts'
 import { checkCopy } from './support/copy.ts'
+import { openStore } from '../../store/test/support/patient.ts'
 
 const programs = findPostgresql()
 if (programs === undefined) t.plan(0, notInstalled)

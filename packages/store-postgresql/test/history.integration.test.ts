@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { command, event, openStore } from '@quorate/store'
+import { command, event } from '@quorate/store'
 import { until } from '@quorate/testkit'
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
@@ -12,6 +12,7 @@ import { forgetting, linesOf, people } from '../../store/test/support/people.ts'
 import { kindsIn, plant, planted, plantedIn } from '../../store/test/support/planted-text.ts'
 import { postgresql } from '../src/index.ts'
 import { PostgresqlLog } from '../src/postgresql-log.ts'
+import { openStore } from '../../store/test/support/patient.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 const server = skip ? undefined : await startPostgresql()

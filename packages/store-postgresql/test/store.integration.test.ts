@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { joinCluster } from '@quorate/coordination'
-import { copyStore, openStore, type Store } from '@quorate/store'
+import { copyStore, type Store } from '@quorate/store'
 import { until } from '@quorate/testkit'
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool, type QueryConfig } from 'pg'
@@ -9,6 +9,7 @@ import t from 'tap'
 import { postgresql, type PostgresqlPool, type PostgresqlQuery } from '../src/index.ts'
 import { definition } from './support/counters.ts'
 import { checkRestore } from './support/restore.ts'
+import { openStore } from '../../store/test/support/patient.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 const server = skip ? undefined : await startPostgresql()

@@ -1,6 +1,7 @@
 import { defineController } from '@quorate/controller'
-import { openStore, type StoreOptions } from '@quorate/store'
+import type { StoreOptions } from '@quorate/store'
 import type { Controllers } from '../../src/admin/controllers.ts'
+import { openStore } from '../../../store/test/support/patient.ts'
 
 /** Broker processes know more than the cluster needs. */
 const features = [

@@ -1,5 +1,4 @@
 import { controller } from '@quorate/controller'
-import { openStore } from '@quorate/store'
 import t from 'tap'
 import { addAcls, removeAcls } from '../../src/admin/acls.ts'
 import { changeConfigs } from '../../src/admin/configs.ts'
@@ -7,6 +6,7 @@ import { dumpOutput, type DumpOptions, dumpRecords } from '../../src/admin/dump.
 import { changeQuotas } from '../../src/admin/quotas.ts'
 import { removePassword, setPassword } from '../../src/admin/users.ts'
 import { openCluster } from './cluster.ts'
+import { openStore } from '../../../store/test/support/patient.ts'
 
 async function dumped(path: string, options?: DumpOptions) {
   const records = []

@@ -1,20 +1,12 @@
 import { freeAddress } from '@quorate/base/testing'
-import {
-  backupStore,
-  command,
-  event,
-  exportEvents,
-  importEvents,
-  openStore,
-  restoreStore,
-  table,
-} from '@quorate/store'
+import { backupStore, command, event, exportEvents, importEvents, restoreStore, table } from '@quorate/store'
 import { eventually } from '@quorate/testkit'
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import t from 'tap'
 import { z } from 'zod'
 import { run, start } from './quorate.ts'
+import { openStore } from '../../../store/test/support/patient.ts'
 
 const totals = table(1, { user: z.string(), cents: z.int() }, { key: 'user' })
 const fields = { user: z.string(), cents: z.int(), unit: z.enum(['EUR', 'USD']).default('EUR') }

@@ -1,10 +1,10 @@
 import { controller } from '@quorate/controller'
-import { connectStore } from '@quorate/store'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { describeCluster, describeQuorum } from '../../src/client/describe.ts'
 import { describeTopics, partitionPages } from '../../src/client/pages.ts'
 import { openNode } from '../../src/node/open-node.ts'
+import { connectStore } from '../../../store/test/support/patient.ts'
 
 const controllers = { 1: 'node-1', 2: 'node-2', 3: 'node-3' }
 

@@ -2,12 +2,13 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { freeAddress } from '@quorate/base/testing'
 import { controller, followTopics } from '@quorate/controller'
-import { connectStore, StoreError } from '@quorate/store'
+import { StoreError } from '@quorate/store'
 import { eventually, SharedLink, startProxy } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { splitAddress } from '../../src/config/address.ts'
 import { openNode } from '../../src/node/open-node.ts'
 import { addBrokers, FollowedTopics, topicCommands, topicsIn } from './followed-topics.ts'
+import { connectStore } from '../../../store/test/support/patient.ts'
 
 /** Controllers on TCP, without security, and a client. */
 async function openCluster(t: Test, ids: readonly number[] = [1]) {

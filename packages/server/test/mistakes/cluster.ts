@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freePort } from '@quorate/base/testing'
+import { until } from '@quorate/testkit'
 import { makeAuthority } from '@quorate/testkit/authority'
 import type { Test } from 'tap'
 import { run, type Run } from '../cli/quorate.ts'
@@ -47,8 +48,8 @@ export async function startCluster(t: Test, directory: string): Promise<Cluster>
       const port = options.port ?? (await freePort())
       return homeIn(join(directory, name), { controllers: ports, ...options, port })
     },
-    async tls(name, until) {
-      const issued = await authority.issue({ name, ...(until && { until }) })
+    async tls(name, end) {
+      const issued = await authority.issue({ name, ...(end && { until: end }) })
       const files = { certificate: `${name}.crt`, key: `${name}.key`, authorities: 'authority.crt' }
       for (const [part, file] of Object.entries(files))
         await writeFile(join(directory, file), issued[part as keyof typeof files])
@@ -65,9 +66,30 @@ export async function described(
   pattern: RegExp,
 ): Promise<string> {
   const bootstrap = Object.values(ports).map((port) => `127.0.0.1:${port}`)
-  for (;;) {
-    const { stdout } = await run(['describe', 'quorum', '--bootstrap', bootstrap.join(',')])
-    const [line = ''] = stdout.split('\n')
-    if (pattern.test(line)) return line
-  }
+  let line = ''
+  await until(
+    async () => {
+      const { stdout } = await run(['describe', 'quorum', '--bootstrap', bootstrap.join(',')])
+      line = stdout.split('\n')[0]!
+      return pattern.test(line)
+    },
+    { maxPauseMs: 200 },
+  )
+  return line
+}
+
+/** Repeats a `quorate quorum` command until there are `count` voters. On a busy machine it can time out, with or without its effect. */
+export async function changeVoters(
+  { ports }: Cluster,
+  count: number,
+  command: readonly string[],
+): Promise<void> {
+  const bootstrap = ['--bootstrap', `127.0.0.1:${ports[1]}`]
+  await until(
+    async () => {
+      await run(['quorum', ...command, ...bootstrap])
+      return (await run(['describe', 'quorum', ...bootstrap])).stdout.includes(`voters: ${count},`)
+    },
+    { maxPauseMs: 200 },
+  )
 }

@@ -3,7 +3,7 @@ import { chmod, rm } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { freePort } from '@quorate/base/testing'
 import { quorate, type Run } from '../cli/quorate.ts'
-import { type Cluster, described } from './cluster.ts'
+import { changeVoters, type Cluster, described } from './cluster.ts'
 import type { Home, HomeOptions } from './home.ts'
 
 /** What is said about a mistake, and where. */
@@ -38,14 +38,13 @@ export const mistakesWithNodeThree: Mistakes = {
   'A controller was removed from the voters, and is started again': async (cluster) => {
     const node = await restartThree(cluster, { controllers: cluster.ports })
     await node.ready
-    const bootstrap = ['--bootstrap', `127.0.0.1:${cluster.ports[1]}`]
-    await quorate(['quorum', 'remove-voter', '3', ...bootstrap])
+    await changeVoters(cluster, 2, ['remove-voter', '3'])
     const again = await restartThree(cluster, {})
     const said = {
       node: await logged(again, /does not vote: the voters/),
       describe: await described(cluster.ports, /voters: 2, none/),
     }
-    await quorate(['quorum', 'add-voter', '3', `127.0.0.1:${cluster.ports[3]}`, ...bootstrap])
+    await changeVoters(cluster, 3, ['add-voter', '3', `127.0.0.1:${cluster.ports[3]}`])
     return said
   },
   'A lost disk is replaced, and formatted without --join': async (cluster) => {

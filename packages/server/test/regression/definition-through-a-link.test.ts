@@ -1,8 +1,9 @@
 import { join } from 'node:path'
-import { backupStore, openStore } from '@quorate/store'
+import { backupStore } from '@quorate/store'
 import t from 'tap'
 import { start } from '../cli/quorate.ts'
 import { library } from '../cli/store-definition.ts'
+import { openStore } from '../../../store/test/support/patient.ts'
 
 t.test('--definition uses the library beside the real file, and not the one beside a link', async (t) => {
   const root = t.testdir({

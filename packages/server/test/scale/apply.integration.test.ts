@@ -3,10 +3,10 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort } from '@quorate/base/testing'
 import { controller } from '@quorate/controller'
-import { connectStore } from '@quorate/store'
 import t from 'tap'
 import { run, start } from '../cli/quorate.ts'
 import { listItem, measured } from './measured.ts'
+import { connectStore } from '../../../store/test/support/patient.ts'
 
 const counts = (process.env['TOPIC_COUNTS'] ?? '3000').split(',').map(Number)
 const ids = [1, 2, 3]

@@ -1,9 +1,9 @@
-import { openStore } from '@quorate/store'
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import t from 'tap'
 import { postgresql } from '../../src/index.ts'
 import { definition } from '../support/counters.ts'
+import { openStore } from '../../../store/test/support/patient.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 const server = skip ? undefined : await startPostgresql()

@@ -1,6 +1,7 @@
-import { openStore, type Ordering } from '@quorate/store'
+import type { Ordering } from '@quorate/store'
 import type { Test } from 'tap'
 import { definition, recordingLogger } from './counters.ts'
+import { openStore } from '../../../store/test/support/patient.ts'
 
 /** Copies the database of a running store, and executes a command as soon as the copy is open. Both logs have `listen`. */
 export async function checkCopy(

@@ -1,8 +1,9 @@
 import { PassThrough, Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { advanceStore, backupStore, openStore, type Ordering, restoreStore } from '@quorate/store'
+import { advanceStore, backupStore, type Ordering, restoreStore } from '@quorate/store'
 import type { Test } from 'tap'
 import { definition, textOf } from './counters.ts'
+import { openStore } from '../../../store/test/support/patient.ts'
 
 /** Backs up a store with a large row, restores it under another name, and advances its offset. */
 export async function checkRestore(t: Test, logOf: (name: string) => Ordering): Promise<void> {

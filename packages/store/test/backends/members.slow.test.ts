@@ -5,8 +5,9 @@ import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, type MemberOptions, openStore, table } from '../../src/index.ts'
+import { command, type MemberOptions, table } from '../../src/index.ts'
 import { quick } from '../support/memory-quorum.ts'
+import { openStore } from '../support/patient.ts'
 
 const users = table(1, { id: z.int(), name: z.string() }, { key: 'id' })
 const load = command({ users }, { from: z.int(), count: z.int() }, (tx, { from, count }) => {

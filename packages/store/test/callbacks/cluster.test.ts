@@ -4,8 +4,9 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { type Any, fail, hang, record } from '../../../base/test/support/recorder.ts'
-import { command, connectStore, event, migration, openStore, table } from '../../src/index.ts'
+import { command, event, migration, table } from '../../src/index.ts'
 import { ann, patient, paying, payment, permanent } from './opening.ts'
+import { connectStore, openStore } from '../support/patient.ts'
 
 const principal = 'User:ANONYMOUS'
 const need = { operation: 'pay', resourceType: 'account', resourceName: 'ann' }

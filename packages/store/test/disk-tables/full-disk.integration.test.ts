@@ -2,11 +2,12 @@ import { statfsSync } from 'node:fs'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
-import { backupStore, openStore, projection, restoreStore, table } from '../../src/index.ts'
+import { backupStore, projection, restoreStore, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 import { catalogue, fill, observed, rowsOf } from './catalogue.ts'
+import { openStore } from '../support/patient.ts'
 
 const [onDisk, inMemory] = [catalogue(), catalogue({})]
 const { options } = observed()

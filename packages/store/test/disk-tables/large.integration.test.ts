@@ -2,9 +2,10 @@ import { readdirSync } from 'node:fs'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
-import { backupStore, migration, openStopped, openStore, restoreStore } from '../../src/index.ts'
+import { backupStore, migration, openStopped, restoreStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { catalogue, fill, observed, small } from './catalogue.ts'
+import { openStore } from '../support/patient.ts'
 
 const onDisk = catalogue()
 const open = (definition: Any, options: Any): Promise<Any> => openStore(definition, { ...small, ...options })

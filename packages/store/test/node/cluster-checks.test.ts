@@ -3,17 +3,10 @@ import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import {
-  backupStore,
-  command,
-  event,
-  type MemberOptions,
-  openStore,
-  restoreStore,
-  table,
-} from '../../src/index.ts'
+import { backupStore, command, event, type MemberOptions, restoreStore, table } from '../../src/index.ts'
 import { quick } from '../support/memory-quorum.ts'
 import { captureWarnings } from '../support/warnings.ts'
+import { openStore } from '../support/patient.ts'
 
 const rows = table(1, { id: z.string(), v: z.number() }, { key: 'id' })
 const peers = { 1: 'one', 2: 'two', 3: 'three' }

@@ -3,16 +3,9 @@ import { openMemoryLog } from '@quorate/log/memory'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import {
-  command,
-  event,
-  localOrdering,
-  openStore,
-  type Ordering,
-  StoreError,
-  table,
-} from '../../src/index.ts'
+import { command, event, localOrdering, type Ordering, StoreError, table } from '../../src/index.ts'
 import { quick } from '../support/memory-quorum.ts'
+import { openStore } from '../support/patient.ts'
 
 const rows = table(1, { id: z.string() }, { key: 'id' })
 

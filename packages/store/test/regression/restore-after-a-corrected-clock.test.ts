@@ -1,10 +1,10 @@
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { headSchema } from '../../src/features/archive/format/documents.ts'
-import { openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { archived, archiving } from '../support/archiving.ts'
 import { people } from '../support/people.ts'
+import { openStore } from '../support/patient.ts'
 
 const minuteMs = 60_000
 

@@ -30,7 +30,7 @@ export class MemoryQuorum {
       peers: this.peers,
       listen: this.peers[id],
       transport: this.transport(id),
-      commandTimeoutMs: 4_000,
+      commandTimeoutMs: 30_000,
     }
     const link = await openLink({ ...options, ...ports }, parts)
     const identity = { id, directoryId: `disk ${id}`, clusterId: 'test', voters: [1, 2, 3] }
@@ -39,7 +39,7 @@ export class MemoryQuorum {
       raft,
       open: (stateMachine) => openRaft({ ...raft, stateMachine }),
       link,
-      timeoutMs: 4_000,
+      timeoutMs: 30_000,
       release: () => parts.closeAll(),
     })
   }

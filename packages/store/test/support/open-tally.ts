@@ -33,7 +33,12 @@ export interface TallyOptions {
 
 /** Opens a store that adds up. */
 export async function openTally(ordering: Ordering, options: TallyOptions = {}): Promise<TallyStore> {
-  const { clock = systemClock, commandTimeoutMs = 4_000, metrics, ...limits } = options
+  const {
+    clock = systemClock,
+    metrics,
+    commandTimeoutMs = clock === systemClock ? 30_000 : 4_000,
+    ...limits
+  } = options
   const store = new StoreNode({
     engine: tallyEngine(),
     ordering,

@@ -2,17 +2,10 @@ import { closers, silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import type { Test } from 'tap'
 import { z } from 'zod'
-import {
-  command,
-  connectStore,
-  openStore,
-  scope,
-  type Store,
-  type StoreClient,
-  table,
-} from '../../src/index.ts'
+import { command, scope, type Store, type StoreClient, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import type { Complete, Definition } from '../../src/schema/definition/parts.ts'
+import { connectStore, openStore } from './patient.ts'
 
 const shards = table(1, { id: z.int(), owner: z.string() }, { key: 'id' })
 const fields = { worker: z.string(), unit: z.int(), note: z.string() }

@@ -8,7 +8,6 @@ import { setRecoveryMarker } from '../../../src/api/open/recovery-marker.ts'
 import {
   advanceStore,
   localOrdering,
-  openStore,
   recoverStore,
   restoreStore,
   sharedOrdering,
@@ -17,6 +16,7 @@ import {
 import { bank, bytesOf, openBank } from '../../support/bank.ts'
 import { quick } from '../../support/memory-quorum.ts'
 import { SharedTable } from '../../support/shared-table.ts'
+import { openStore } from '../../support/patient.ts'
 
 const source = await openBank(20_000)
 const bytes = await bytesOf(source)

@@ -3,7 +3,8 @@ import { createLog } from '@quorate/log'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { command, createStore, openStore, table } from '../../../src/index.ts'
+import { command, createStore, table } from '../../../src/index.ts'
+import { openStore } from '../../support/patient.ts'
 
 const rows = table(1, { id: z.string() }, { key: 'id' })
 const definition = { rows, put: command({ rows }, rows.fields, (tx, row) => tx.rows.set(row)) }

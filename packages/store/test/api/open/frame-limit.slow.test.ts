@@ -3,10 +3,11 @@ import { sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
-import { backupStore, connectStore, moveStore, openStore, restoreStore } from '../../../src/index.ts'
+import { backupStore, moveStore, restoreStore } from '../../../src/index.ts'
 import { copyBackup, runningSource } from '../../../src/internal.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { idsOf, range, sizable } from '../../support/notes.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 const maxFrameBytes = 262_144
 const peers = { 1: 'one' }

@@ -1,7 +1,8 @@
 import { globSync } from 'node:fs'
 import t from 'tap'
 import { z } from 'zod'
-import { command, openStore, table } from '../../../src/index.ts'
+import { command, table } from '../../../src/index.ts'
+import { openStore } from '../../support/patient.ts'
 
 const rows = table(1, { id: z.int() }, { key: 'id' })
 const definition = { rows, put: command({ rows }, rows.fields, (tx, row) => tx.rows.set(row)) }

@@ -5,11 +5,12 @@ import t from 'tap'
 import { unseal } from '../../../src/features/archive/format/envelope.ts'
 import { parseBaseName } from '../../../src/features/archive/format/names.ts'
 import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
-import { describeArchive, openStore } from '../../../src/index.ts'
+import { describeArchive } from '../../../src/index.ts'
 import { readBatch } from '../../../src/protocol/batch-codec.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { archived, archiving, contentsOf, type MemoryBucket } from '../../support/archiving.ts'
 import { forgetting, people } from '../../support/people.ts'
+import { openStore } from '../../support/patient.ts'
 
 const dayMs = 86_400_000
 const codesOf = async (store: Any) => (await store.status()).problems.map(({ code }: Any) => code)

@@ -3,9 +3,9 @@ import { silentLogger } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import t from 'tap'
-import { connectStore } from '../../../src/index.ts'
 import { placed } from '../../support/placed.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
+import { connectStore } from '../../support/patient.ts'
 
 type Rows = Map<string, unknown>
 

@@ -5,20 +5,12 @@ import { frameByteLength, type Transport } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import t from 'tap'
 import { z } from 'zod'
-import {
-  backupStore,
-  command,
-  connectStore,
-  migration,
-  openStore,
-  restoreStore,
-  sharedOrdering,
-  table,
-} from '../../../src/index.ts'
+import { backupStore, command, migration, restoreStore, sharedOrdering, table } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { forgetting, people } from '../../support/people.ts'
 import { placed, reading, served } from '../../support/placed.ts'
 import { SharedTable } from '../../support/shared-table.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 const keysOf = (rows: readonly { readonly key: unknown }[]): string[] =>
   rows.map(({ key }) => String(key)).toSorted()

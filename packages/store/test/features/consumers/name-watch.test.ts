@@ -4,10 +4,10 @@ import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { remoteSurvey } from '../../../src/features/consumers/consumer-reads.ts'
-import { connectStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { decodeResult } from '../../../src/state-machine/commands/result.ts'
 import { consumed, deposits, openConsuming } from '../../support/consuming.ts'
+import { connectStore } from '../../support/patient.ts'
 
 const ignore = (): void => undefined
 

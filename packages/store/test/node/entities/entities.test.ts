@@ -6,11 +6,9 @@ import { z } from 'zod'
 import {
   again,
   command,
-  connectStore,
   entity,
   event,
   given,
-  openStore,
   projection,
   Refusal,
   refuse,
@@ -22,6 +20,7 @@ import { EntityFold } from '../../../src/client/events/entity-fold.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { balance, bank } from '../../support/entity-bank.ts'
 import { range } from '../../support/ledger.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 const { Deposited, Withdrawn } = bank
 const permanent = { history: 'permanent', commandTimeoutMs: 60_000 } as const

@@ -5,11 +5,9 @@ import { nodeOf } from '../../../src/api/node-of.ts'
 import {
   backupStore,
   command,
-  connectStore,
   dryRunUpgrade,
   event,
   moveStore,
-  openStore,
   projection,
   restoreStore,
   type Store,
@@ -19,6 +17,7 @@ import {
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { forgetting, lastNotes, linesOf, people, peopleWith } from '../../support/people.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 const ann = { tags: ['user:ann'] }

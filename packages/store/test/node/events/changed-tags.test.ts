@@ -1,19 +1,11 @@
 import t from 'tap'
 import { z } from 'zod'
-import {
-  backupStore,
-  command,
-  connectStore,
-  event,
-  openStore,
-  projection,
-  sharedOrdering,
-  upcast,
-} from '../../../src/index.ts'
+import { backupStore, command, event, projection, sharedOrdering, upcast } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import { captureWarnings } from '../../support/warnings.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 const offsetsOf = (events: AsyncIterable<Any>) => Array.fromAsync(events, ({ offset }) => offset)

@@ -1,9 +1,10 @@
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, openStore, projection, sharedOrdering, table, upcast } from '../../../src/index.ts'
+import { command, event, projection, sharedOrdering, table, upcast } from '../../../src/index.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { captureWarnings } from '../../support/warnings.ts'
+import { openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 const fields = { account: z.string(), cents: z.int() }

@@ -4,9 +4,9 @@ import { setTimeout } from 'node:timers/promises'
 import { freeAddress, manualClock } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
-import { connectStore, openStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 /** No wait ends by its timeout within a test. */
 const patient = { commandTimeoutMs: 60_000 }

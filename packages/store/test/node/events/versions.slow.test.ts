@@ -7,11 +7,9 @@ import { z } from 'zod'
 import {
   backupStore,
   command,
-  connectStore,
   dryRunUpgrade,
   event,
   moveStore,
-  openStore,
   projection,
   restoreStore,
   sharedOrdering,
@@ -23,6 +21,7 @@ import { centsOf, ledger, range } from '../../support/ledger.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import { captureWarnings } from '../../support/warnings.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 const money = { account: z.string(), cents: z.int() }

@@ -2,7 +2,8 @@ import { scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, connectStore, openStore, type StoreAuthorization, table } from '../../../src/index.ts'
+import { command, type StoreAuthorization, table } from '../../../src/index.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 const mechanism = 'SCRAM-SHA-256'
 const notes = table(1, { name: z.string() }, { key: 'name' })

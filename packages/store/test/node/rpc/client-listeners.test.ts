@@ -2,7 +2,8 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import { scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
 import t from 'tap'
 import { z } from 'zod'
-import { command, connectStore, openStore, table } from '../../../src/index.ts'
+import { command, table } from '../../../src/index.ts'
+import { connectStore, openStore } from '../../support/patient.ts'
 
 const notes = table(1, { name: z.string() }, { key: 'name' })
 const write = command({ notes }, notes.fields, (tx, note) => tx.notes.set(note))

@@ -1,7 +1,8 @@
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, openStore } from '../../../src/index.ts'
+import { command } from '../../../src/index.ts'
+import { openStore } from '../../support/patient.ts'
 
 t.test('a command that is too large for a fetch is still executed once', async (t) => {
   let runs = 0

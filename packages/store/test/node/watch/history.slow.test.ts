@@ -4,16 +4,9 @@ import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import {
-  command,
-  event,
-  localOrdering,
-  openStore,
-  type Ordering,
-  type PastRecord,
-  table,
-} from '../../../src/index.ts'
+import { command, event, localOrdering, type Ordering, type PastRecord, table } from '../../../src/index.ts'
 import { quick } from '../../support/memory-quorum.ts'
+import { openStore } from '../../support/patient.ts'
 
 const rows = table(1, { key: z.int(), text: z.string().default('') }, { key: 'key' })
 const Noted = event(2, { key: z.int() })
