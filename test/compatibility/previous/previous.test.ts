@@ -1,3 +1,4 @@
+// Own process: it resolves tap for a child process.
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
