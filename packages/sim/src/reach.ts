@@ -208,6 +208,26 @@ const fleetReachNames = [
   'idleFleetsChecked',
 ] as const
 
+/** What happens to the clients of a store. */
+const clientReachNames = [
+  'slowRestarts',
+  'snapshotsInstalled',
+  'disksReplaced',
+  'partitions',
+  'votersRetired',
+  'backupsRestored',
+  'storesMoved',
+  'otherStoresRun',
+  'commandsAnswered',
+  'commandsDenied',
+  'commandsInDoubt',
+  'readsChecked',
+  'deltasChecked',
+  'recoveriesChecked',
+  'sessionsOverFailovers',
+  'closedClientsChecked',
+] as const
+
 /** What happens only where there are controllers and brokers. */
 const brokerReachNames = [
   'brokersRegistered',
@@ -307,6 +327,7 @@ export const reachNames = {
   ],
   'shared-log': ['commandsAnswered', 'purgesCompleted', ...forkReachNames, ...signalReachNames],
   instances: [...commonReachNames, ...instanceReachNames],
+  client: clientReachNames,
   fleet: fleetReachNames,
   brokers: [...commonReachNames, ...brokerReachNames, ...signalReachNames, ...linkReachNames],
   records: [...commonReachNames, ...recordReachNames],
@@ -326,6 +347,7 @@ const allNames = [
     ...reachNames.registers,
     ...reachNames.stores,
     ...instanceReachNames,
+    ...clientReachNames,
     ...fleetReachNames,
     ...brokerReachNames,
     ...recordReachNames,

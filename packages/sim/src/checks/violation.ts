@@ -109,6 +109,15 @@ export type Rule =
   | 'a process of a fleet fails only by a fault'
   | "a client's rows equal the model"
   | "a client's offsets never decrease"
+  | 'no read comes from a partly loaded state'
+  | 'a read goes back only with a warning'
+  | 'a command that is reported as not done has no effect'
+  | 'a client recovers once the faults end'
+  | 'a client stays in its cluster'
+  | 'a failover fences no member'
+  | 'a closed client sends nothing and keeps no timer'
+  | 'an idle client stops searching'
+  | 'a process fails only by a fault'
   | 'a fenced broker leads nothing'
   | 'a replica on a lost disk is not eligible'
   | 'an offline replica does not lead'
