@@ -14,6 +14,7 @@ export const modeFlags: Readonly<
     flag: '--coordination',
     description: 'simulate coordination: locks, leader election and configuration',
   },
+  client: { flag: '--client', description: 'simulate the clients of a store whose nodes restart and change' },
   fleet: { flag: '--fleet', description: 'simulate a fleet, and clients that follow its rows' },
   brokers: { flag: '--cluster', description: 'simulate controllers and brokers' },
   liar: { flag: '--liar', description: "alter one node's messages, then clone or roll back a voter's disk" },

@@ -3,6 +3,7 @@ import type { NetworkPartitionName } from '../brokers/network-partitions.ts'
 import { parted } from '../brokers/parted.ts'
 import { swarmOfBrokers, swarmOfParted, swarmOfPowerCuts, swarmOfRecords } from '../brokers/swarm.ts'
 import { addReach, type Reach } from '../reach.ts'
+import { runClients } from '../client/scenario.ts'
 import { instances } from '../coordination/instances.ts'
 import { runFleet } from '../fleet/scenario.ts'
 import { handlers } from '../handlers/scenario.ts'
@@ -50,6 +51,7 @@ export const applications = {
   drills: { instead: runDrillAlone },
   'shared-log': { instead: runOnSharedLog },
   instances: { application: instances, configure: swarmOfInstances },
+  client: { instead: runClients },
   fleet: { instead: runFleet },
   brokers: { application: brokers, configure: withLimitedLinks(swarmOfBrokers, linkChoices.brokers) },
   'lone-broker': runOf('lone-broker'),

@@ -1,0 +1,161 @@
+import { closers, type RaftLog, sleep } from '@quorate/base'
+import {
+  createMemorySnapshotDirectory,
+  createMemoryStorage,
+  type MemoryLog,
+  openMemoryLog,
+  openMemorySnapshots,
+} from '@quorate/log/memory'
+import { type NodeId, openRaft, type RaftRequest, type RaftResponse, type StateMachine } from '@quorate/raft'
+import { openStore, type Store, type StoreAuthorization, type StoreOptions } from '@quorate/store'
+import { openLink, RaftOrdering } from '@quorate/store/testing'
+import { networkTransport } from '../machine/network-transport.ts'
+import type { NodeClock } from '../machine/node-clock.ts'
+import { type Journal, journal } from './definition.ts'
+import { clusterId, type Site } from './site.ts'
+
+/** The store to which a disk belongs. */
+export interface Membership {
+  /** The voters that its quorum begins with. Without them, the node joins. */
+  readonly founders?: readonly NodeId[]
+  /** @default that of the clients */
+  readonly clusterId?: string
+}
+
+/** A disk with its node, which has the address `id`. */
+export class Voter {
+  readonly id: NodeId
+  /** Once its process has opened the store. */
+  store: Store<Journal> | undefined
+  readonly #site: Site
+  readonly #membership: Membership
+  readonly #directoryId: string
+  readonly #storage = createMemoryStorage()
+  readonly #snapshots = createMemorySnapshotDirectory()
+  #clock: NodeClock | undefined
+  #log: MemoryLog | undefined
+
+  constructor(site: Site, id: NodeId, membership: Membership = {}) {
+    this.id = id
+    this.#site = site
+    this.#membership = membership
+    this.#directoryId = `disk-${id}-${site.random.upTo(2 ** 32)}`
+  }
+
+  /**
+   * Starts a process, unless there is one.
+   *
+   * @param slowMs - what each access to the disk takes until the store is open, and each piece of a snapshot at any time
+   */
+  start(
+    slowMs = 0,
+    open = (options: StoreOptions): Promise<Store<Journal>> => openStore(journal, options),
+  ): void {
+    if (this.#clock !== undefined) return
+    const site = this.#site
+    const ports = site.portsOf(this.id)
+    const isAlive = (): boolean => this.#clock === ports.clock
+    this.#clock = ports.clock
+    site.trace(this.id, 'start', `${slowMs} ms for each access`)
+    const run = async (): Promise<void> => {
+      const log = await this.#openLog(ports, slowMs)
+      const store = await open({ ...ports, log, authorization: this.#authorization })
+      if (isAlive()) this.store = store
+      throw await store.failed
+    }
+    run().catch((error: unknown) => isAlive() && site.fail(this.id, error))
+  }
+
+  /** Ends the process at once. With `isMachineDown`, its connections go silent instead of being reset. */
+  kill(isMachineDown = false): void {
+    if (this.#clock === undefined) return
+    const { network } = this.#site
+    this.#site.trace(this.id, 'crash', isMachineDown ? 'with its machine' : '')
+    this.#clock.kill()
+    network.forget(this.id)
+    network.disconnect(this.id, isMachineDown)
+    this.#log?.crash()
+    this.#snapshots.crash()
+    this.#clock = this.#log = this.store = undefined
+  }
+
+  get #authorization(): StoreAuthorization {
+    return {
+      commandNeeds: ({ command, input }) =>
+        command === 'add'
+          ? [{ operation: 'write', resourceType: 'user', resourceName: (input as { user: string }).user }]
+          : [],
+      rowNeeds: () => [],
+      isAllowed: ({ resourceType, resourceName }) =>
+        resourceType !== 'user' || this.store?.image.revoked.get(resourceName) === undefined,
+    }
+  }
+
+  async #openLog(ports: ReturnType<Site['portsOf']>, slowMs: number): Promise<RaftOrdering> {
+    const { id } = this
+    const { network, reach, voterIds } = this.#site
+    const { clock, random } = ports
+    const { founders, clusterId: cluster = clusterId } = this.#membership
+    const ids = founders ?? voterIds
+    const peers = Object.fromEntries([...ids, id].map((voter) => [voter, `${voter}`]))
+    const delayMs = (): number => (this.store === undefined ? slowMs : 0)
+    const log = (this.#log = await openMemoryLog({
+      storage: this.#storage,
+      scheduleSync: (sync) => void clock.setTimer(random.between(0.1, 3) + delayMs(), sync),
+      clock,
+    }))
+    const read = log.read.bind(log)
+    const readSlowly: RaftLog['read'] = async (from, options) => {
+      if (delayMs() === 0) return read(from, options)
+      await sleep(clock, slowMs)
+      return read(from, { maxBytes: Math.min(options?.maxBytes ?? Infinity, 1_000) })
+    }
+    log.read = readSlowly
+    const parts = closers()
+    const link = await openLink(
+      {
+        ...ports,
+        clusterId: cluster,
+        peers,
+        listen: `${id}`,
+        transport: networkTransport(network.channel(id, clock, 'rpc'), () => undefined),
+        commandTimeoutMs: 4_000,
+      },
+      parts,
+    )
+    const raft = {
+      ...ports,
+      id,
+      directoryId: this.#directoryId,
+      clusterId: cluster,
+      voters: ids.map((voter) => ({ id: voter, endpoints: { quorum: `${voter}` } })),
+      joins: founders === undefined,
+      log,
+      snapshots: await openMemorySnapshots({ directory: this.#snapshots }),
+      transport: network.channel<RaftRequest, RaftResponse>(id, clock, 'raft'),
+    }
+    async function* slowly(contents: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+      reach.snapshotsInstalled += 1
+      for await (const piece of contents) yield await sleep(clock, 5 * slowMs).then(() => piece)
+    }
+    return new RaftOrdering({
+      raft,
+      open: (stateMachine, retainFrom, shouldLead, boundaries) => {
+        const load: StateMachine['load'] = (contents, snapshot) =>
+          stateMachine.load(slowly(contents), snapshot)
+        return openRaft({
+          ...raft,
+          stateMachine: { ...stateMachine, load },
+          retainFrom,
+          shouldLead,
+          boundaries,
+        })
+      },
+      link,
+      peers,
+      ...(founders === undefined && { onVoting: async () => undefined }),
+      timeoutMs: 4_000,
+      release: () => parts.closeAll(),
+    })
+  }
+}
