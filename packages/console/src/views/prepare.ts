@@ -1,5 +1,6 @@
 import type { ControllerImage } from '@quorate/controller'
 import { ConsoleError, type Prepared, prepareView, type Viewer } from '@quorate/monitor/internal'
+import { isLoading } from '@quorate/store/internal'
 import type { Pages } from '../pages.ts'
 import { cluster } from './cluster.ts'
 import { group, groups } from './groups.ts'
@@ -27,7 +28,15 @@ export function prepare(url: string, viewer: Viewer, sources: Sources): Prepared
       'CONSOLE_FORBIDDEN',
       'This cluster protects its listeners with TLS or SASL, but the console has no login. Add "tls" to the config file of this node.',
     )
-  return prepared
+  // The cluster page shows the state of the quorum, which explains the wait.
+  if (url.split('?')[0] === '/api/cluster') return prepared
+  return {
+    key: prepared.key,
+    read() {
+      if (!isLoading(sources.store)) return prepared.read()
+      throw new ConsoleError('CONSOLE_UNAVAILABLE', 'This node has not loaded the metadata yet.')
+    },
+  }
 }
 
 /** An open console must not be a way around the login of a Kafka listener. */

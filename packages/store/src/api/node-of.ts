@@ -10,3 +10,9 @@ export function nodeOf<D extends Definition>(store: Store<D>, caller: string): S
   if (shown !== undefined) return shown
   throw new TypeError(`${caller}: the first argument must be a store that openStore returned`)
 }
+
+/** Whether the image of `store` is still incomplete, as after a start on an empty disk. */
+export function isLoading<D extends Definition>(store: Store<D>): boolean {
+  const node = store instanceof StoreNode ? store : shownNodeOf(store)
+  return node?.loading.isOpen === false
+}

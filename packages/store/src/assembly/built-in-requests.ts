@@ -31,6 +31,8 @@ import type { ServePage } from '../node/events/subscription-sessions.ts'
 interface BuiltInRead extends Guarded {
   readonly name: string
   readonly runsOn: 'any'
+  /** It reads the node's state without a barrier, so it waits until the node has loaded the store. */
+  readonly isUnconfirmed?: true
   readonly serve: (
     request: CommandRequest,
     asker: Asker | undefined,
@@ -151,7 +153,14 @@ export function builtInRequests(
   const requests: BuiltInRequest[] = [
     ofChanges,
     { name: eventsCommand, runsOn: 'any', needs: pageNeeds, serve: page },
-    { name: schemaCommand, runsOn: 'any', needs: pageNeeds, api: eventsCommand, serve: schema },
+    {
+      name: schemaCommand,
+      runsOn: 'any',
+      needs: pageNeeds,
+      api: eventsCommand,
+      isUnconfirmed: true,
+      serve: schema,
+    },
     // A session reveals nothing. Each page request in it is authorized as if it had come alone.
     { name: subscriptionsCommand, runsOn: 'any', needs: () => [], serve: session },
     {

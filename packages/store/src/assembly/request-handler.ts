@@ -5,6 +5,7 @@ import { unwrapped } from '../protocol/system-requests.ts'
 import type { State } from '../state-machine/image/state.ts'
 import { type BuiltInParts, type BuiltInRequest, builtInRequests } from './built-in-requests.ts'
 import type { LeaderTerm } from '../node/leader/leader-term.ts'
+import type { LoadGate } from '../node/rpc/load-gate.ts'
 import type { StoreMeter } from '../node/metrics/store-meter.ts'
 import { CommandGuard } from '../node/rpc/command-guard.ts'
 import { readLocally, type ReadPorts } from '../node/rpc/local-read.ts'
@@ -16,6 +17,9 @@ import type { ResponseRoom } from '../protocol/frame-limit.ts'
 export interface RequestHandlerOptions extends BuiltInParts {
   readonly migrations: MigrationRunner
   readonly meter: StoreMeter | undefined
+  readonly loading: LoadGate
+  /** The newest published state. */
+  readonly state: () => State
   /** The term that this node leads, if any. */
   readonly term: () => LeaderTerm | undefined
 }
@@ -41,18 +45,21 @@ export class RequestHandler {
     this.#readPorts = { clock, random, logger: limitRepeats(logger, clock), restoredAt }
   }
 
-  /** Handles a read of `state` or of the events, on any node. */
-  read(
-    request: CommandRequest,
-    state: State,
-    asker: Asker | undefined,
-    room: ResponseRoom,
-  ): Reply | Promise<Reply> {
+  /** Handles a read of the state or of the events, on any node. @throws NODE_NOT_READY while the node loads the store */
+  read(request: CommandRequest, asker: Asker | undefined, room: ResponseRoom): Reply | Promise<Reply> {
+    const { engine, loading, state } = this.#options
     const builtIn = this.#builtIn.get(request.command)
+    // Before the authorization, whose rules may come from that state.
+    if (!loading.isOpen) {
+      loading.assertNoCopy()
+      const isUnconfirmed =
+        builtIn?.runsOn === 'any' ? builtIn.isUnconfirmed : engine.commands.has(request.command)
+      if (isUnconfirmed === true) return loading.pass().then(() => this.read(request, asker, room))
+    }
     const refusal = this.#guard?.refusal(request, asker, builtIn)
     if (refusal !== undefined) return refusal
     if (builtIn?.runsOn === 'any') return builtIn.serve(request, asker, room)
-    return readLocally(this.#options.engine, state, askedBy(request, asker), this.#readPorts)
+    return readLocally(engine, state(), askedBy(request, asker), this.#readPorts)
   }
 
   /** Handles a command that was addressed to this node as the leader. */

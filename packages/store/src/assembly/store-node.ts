@@ -58,6 +58,8 @@ import { fitResponse } from '../protocol/messages/fit-response.ts'
 import { changesCommand } from '../features/changes/change-messages.ts'
 import { ChangeServer } from '../features/changes/node/change-server.ts'
 import { SizedReads } from '../node/rpc/sized-reads.ts'
+import { LoadGate } from '../node/rpc/load-gate.ts'
+import { healthOf } from '../problems/backend-health.ts'
 
 /**
  * One node of a store. It connects the stages that a command passes through:
@@ -85,6 +87,10 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly commands: Pick<Caller, 'call'>
   readonly survey: ConsumerSurvey
   readonly projections: Projections
+  readonly loading: LoadGate = new LoadGate({
+    barrier: () => this.barrier(),
+    isPartlyRestored: () => this.#replica.isPartlyRestored,
+  })
   readonly #consumers: Consumers
   readonly #tracer: Tracer
   /** With the node's own clock. The parts that the constructor makes have the majority's. */
@@ -197,7 +203,15 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const parts = { replica: this.#replica, history, purges, migrations: this.#migrations, meter }
     const survey = (this.survey = new ConsumerSurvey({ ...shared, reader: history.reader }))
     const changes = (this.#changes = new ChangeServer({ ...shared, published: this.#published }))
-    this.#requests = new RequestHandler({ ...options, ...parts, survey, changes, term: () => this.#term })
+    this.#requests = new RequestHandler({
+      ...options,
+      ...parts,
+      survey,
+      changes,
+      loading: this.loading,
+      state: () => this.#published.newest.current,
+      term: () => this.#term,
+    })
     this.#reads = new SizedReads(options)
     this.#mover = new Mover(this, this.#caller)
     const onFailure = (): void => meter?.add('store_projection_failures', 1)
@@ -242,6 +256,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   /** Starts following the log. @returns when the locally committed batches are applied */
   async open(follow?: Ordering['follow'], wrap = (own: Follower): Follower => own): Promise<void> {
     const { ordering, limits } = this.#given
+    if (follow !== undefined) this.loading.copying()
     if (this.#disk !== undefined) await this.#disk.measure()
     if (limits.maxImageBytes !== undefined) await this.#tables.assertFitsHeap(limits.maxImageBytes)
     // Other backends begin with `resume` or `load`, which wait for that.
@@ -277,6 +292,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       this.#status.closing()
       throw error
     }
+    this.loading.replayed(healthOf(ordering)?.isEmpty?.() === true)
     this.eventHistory.start()
     this.#purges.local?.start()
     this.#status.opened()
@@ -299,7 +315,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
         this.#reads.answer(read, asker, maxFrameBytes ?? Infinity, (request, room) => {
           // Every waiting client of `changes` asks again when the node closes. That is no failure to log.
           if (request.command !== changesCommand) this.#lifetime.assertOpen()
-          return this.#requests.read(request, this.#published.newest.current, asker, room)
+          return this.#requests.read(request, asker, room)
         }),
       view: () => ({ ...this.members.view(), offset: this.offset, stateHash: this.stateHash }),
       status: () => this.status(),
@@ -397,6 +413,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   async barrier({ signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
     const { ordering, clock, commandTimeoutMs: timeoutMs } = this.#given
     await confirmed(ordering, { clock, timeoutMs, signal, assertOpen: () => this.#lifetime.assertOpen() })
+    this.loading.confirmed()
     return this.offset
   }
 
@@ -475,6 +492,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       this.assertComplete()
       this.#schema.caughtUp()
     }
+    this.loading.leadership(leadership.isOwn)
     this.#term?.end()
     const { limits } = this.#given
     const heap = limits.heap && withCaches(limits.heap, () => this.#published.releaseEarlierStates())

@@ -1,8 +1,9 @@
+import { errorCode } from '@quorate/base'
 import type { StoreNode } from '../../assembly/store-node.ts'
 import type { StoreNodeOptions } from '../../node/node-options.ts'
 import { decodeInspection, inspectCommand, type Inspection } from '../../protocol/inspection.ts'
 import { failure, type Reply } from '../../protocol/reply.ts'
-import { backupOf } from '../backup/backup-store.ts'
+import { assertNotEmpty, backupOf } from '../backup/backup-store.ts'
 import { BackupSessions } from './backup-sessions.ts'
 import { rowsOf, tablesOf } from './node-rows.ts'
 import type { ResponseRoom } from '../../protocol/frame-limit.ts'
@@ -23,6 +24,8 @@ export class NodeInspector {
       const answer = result instanceof Uint8Array ? result : Buffer.from(JSON.stringify(result))
       return { kind: 'answered', answer, offset: 0 }
     } catch (error) {
+      // A tool then tries its next node.
+      if (errorCode(error) === 'NODE_NOT_READY') throw error
       return failure(inspectCommand, error)
     }
   }
@@ -34,6 +37,8 @@ export class NodeInspector {
   async #resultOf(request: Inspection, { maxBytes, pageBytes }: ResponseRoom): Promise<object> {
     const node = this.#node()
     if ('allowStale' in request && !request.allowStale) await node.barrier()
+    if (request.kind === 'begin-backup') assertNotEmpty(node)
+    if (!('id' in request)) await node.loading.pass()
     switch (request.kind) {
       case 'tables':
         return tablesOf(node)
