@@ -295,6 +295,7 @@ export function connectStore<D extends Definition>(
     moves: () => nodes.store.moves,
     places,
     closed: closed.signal,
+    namesLeader: nodes.namesLeader,
     ask: async (address, message, timeoutMs, verifies) => {
       closed.signal.throwIfAborted()
       const node = new SteadyNode([address], verifies ? askPlace : connections.ask.bind(connections))

@@ -58,6 +58,8 @@ export class KnownNodes {
   #trusted: { readonly address: Address; readonly untilMs: number } | undefined
   /** The addresses at which the client has last found another store. */
   readonly #foreign = new Set<Address>()
+  /** The questions of `namesLeader` in flight. */
+  readonly #probes = new Map<Address, Promise<boolean>>()
   /** The tag of the voters that the client has learned. */
   #votersTag = 0
   #refreshAtMs = -Infinity
@@ -139,10 +141,29 @@ export class KnownNodes {
     return response
   }
 
+  /** Whether the node names a leader of the client's store. Callers share a question, which never moves the client to another store. */
+  readonly namesLeader = (address: Address): Promise<boolean> => {
+    const probe =
+      this.#probes.get(address) ?? this.#probe(address).finally(() => this.#probes.delete(address))
+    this.#probes.set(address, probe)
+    return probe
+  }
+
   /** @returns the leader that the node knows, if any, and if it is of the client's store @throws if it does not respond */
   async leaderAt(address: Address, timeoutMs?: number): Promise<KnownLeader | undefined> {
     const { storeId, leader } = (await this.#locate(address, timeoutMs)) ?? {}
     return storeId !== undefined || this.#options.peers.includes(address) ? leader : undefined
+  }
+
+  async #probe(address: Address): Promise<boolean> {
+    const { connections, logger } = this.#options
+    try {
+      const { storeId, leader } = decodeLocated(await connections.ask(address, encodeLocateQuestion()))
+      return leader !== undefined && (storeId === undefined || storeId === (this.store.id ?? storeId))
+    } catch (err) {
+      logger.debug({ err, address }, 'cannot ask a node for its leader')
+      return false
+    }
   }
 
   /** @returns undefined if the node belongs to another store */

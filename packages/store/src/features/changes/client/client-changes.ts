@@ -5,6 +5,7 @@ import type { TableHandler } from '../../../state-machine/parts/table-handler.ts
 import { ChosenRows } from './chosen-rows.ts'
 import type { ClientChange, ClientChangesOptions } from './client-change.ts'
 import { RemoteSession } from './remote-session.ts'
+import { watchOpening } from './watch-opening.ts'
 
 /** Dependencies of {@link ClientChanges}. */
 export interface ClientChangesPorts extends RetryPorts {
@@ -23,6 +24,8 @@ export interface ClientChangesPorts extends RetryPorts {
     timeoutMs: number,
     verifies: boolean,
   ) => Promise<Uint8Array>
+  /** Whether the node responds that it knows the leader of this store. It never rejects. */
+  readonly namesLeader: (place: string) => Promise<boolean>
   /** Milliseconds for which a node may take to respond, beside a requested wait. */
   readonly timeoutMs: number
   /** Changes when the client moves to another store. */
@@ -38,8 +41,6 @@ const maxLongPolls = 256
 const briefMs = 250
 /** Milliseconds between two questions for the voters during a session. One for each poll would double its cost. */
 const verifyMs = 60_000
-/** Milliseconds for which a new iteration waits for the node to acknowledge the end of the previous one. */
-const endMs = 500
 
 const unreachable: RetryPolicy = {
   code: 'STORE_UNREACHABLE',
@@ -71,6 +72,16 @@ const ofOneNode: ReadonlySet<string | undefined> = new Set([
   'STORE_UPGRADE_PENDING',
 ])
 
+/** Ends the wait for a session, because another node has a leader. */
+class Left extends Error {
+  readonly to: string
+
+  constructor(to: string) {
+    super(`changes continues at ${to}`)
+    this.to = to
+  }
+}
+
 /** The iterations of one client's `changes`. Each stays with one node for as long as that node can serve it, and then tries the next. */
 export class ClientChanges {
   readonly #ports: ClientChangesPorts
@@ -78,8 +89,6 @@ export class ClientChanges {
   readonly #running = new Set<AbortController>()
   /** The node that has served last. */
   #place: string | undefined
-  /** Resolves when `#place` has responded to the end of the last iteration. */
-  #ending: Promise<void> | undefined
 
   constructor(ports: ClientChangesPorts) {
     this.#ports = ports
@@ -106,16 +115,22 @@ export class ClientChanges {
     }
   }
 
-  /** A caller that knows of a change which does not arrive iterates again. It then leaves a silent node without waiting for a poll. */
-  async #firstPlace(signal: AbortSignal): Promise<string> {
-    const { places, clock } = this.#ports
-    const place = this.#place ?? places[0]!
-    if (this.#ending === undefined) return place
-    const late = Promise.withResolvers<boolean>()
-    const cancel = clock.setTimer(endMs, () => late.resolve(true))
-    const isSilent = await raceSignal(Promise.race([this.#ending, late.promise]), signal).catch(() => false)
-    cancel()
-    return isSilent === true ? places[(places.indexOf(place) + 1) % places.length]! : place
+  /** The response to a request that opens a session at `place`. @throws Left */
+  #unlessLeft(
+    response: Promise<Uint8Array>,
+    place: string,
+    failures: ReadonlyMap<string, unknown>,
+    signal: AbortSignal,
+  ): Promise<Uint8Array> {
+    const left = Promise.withResolvers<never>()
+    const cancel = watchOpening({
+      ...this.#ports,
+      place,
+      others: () => this.#ports.places.filter((each) => each !== place && !isOfOneNode(failures.get(each))),
+      isFirst: this.#place === undefined,
+      leave: (to) => left.reject(new Left(to)),
+    })
+    return raceSignal(Promise.race([response, left.promise]), signal).finally(cancel)
   }
 
   async *#follow(
@@ -125,23 +140,24 @@ export class ClientChanges {
   ): AsyncGenerator<ClientChange<any>, void, undefined> {
     const { places, clock, logger, timeoutMs } = this.#ports
     let after = from
-    let place = await this.#firstPlace(signal)
+    let place = this.#place ?? places[0]!
+    /** By node, the failures since the last success. */
+    const failures = new Map<string, unknown>()
     let verifiedMs = -Infinity
     const session: RemoteSession = new RemoteSession({
       ...this.#ports,
       chosen,
       signal,
-      ask: (message, limitMs) => {
+      ask: (message, limitMs, isOpening) => {
         const verifies = clock.now() - verifiedMs >= verifyMs
         if (verifies) verifiedMs = clock.now()
-        return this.#ports.ask(place, message, limitMs, verifies)
+        const response = this.#ports.ask(place, message, limitMs, verifies)
+        return isOpening ? this.#unlessLeft(response, place, failures, signal) : response
       },
     })
-    using _ = { [Symbol.dispose]: () => void (this.#ending = session.end()) }
+    using _ = { [Symbol.dispose]: () => session.end() }
     using retry = new Retry(this.#ports, unreachable)
     using waiting = new Retry(this.#ports, ahead)
-    /** By node, the failures since the last success. */
-    const failures = new Map<string, unknown>()
     let wasLost = false
     /** Whether `after` was read from the store, and not passed by the caller. */
     let isOwn = false
@@ -159,7 +175,7 @@ export class ClientChanges {
         // A node confirms that it is up to date before it says so. A delta from an offset of another history would be wrong.
         if (change === 'other' || (change === 'behind' && isOwn)) {
           logger.warn({ code: 'STORE_NODE_BEHIND', address: place, after }, wentBack)
-          void session.end()
+          session.end()
           after = undefined
           continue
         }
@@ -168,7 +184,11 @@ export class ClientChanges {
         if (change === 'lost' && wasLost) throw new Error(`the node at ${place} does not keep a session`)
       } catch (error) {
         if (signal.aborted) return
-        void session.end()
+        session.end()
+        if (error instanceof Left) {
+          place = error.to
+          continue
+        }
         assertPassing(error, failures.set(place, error), places)
         place = places[(places.indexOf(place) + 1) % places.length]!
         await (change === 'behind' ? waiting : retry).wait(error, signal)
@@ -176,7 +196,6 @@ export class ClientChanges {
       }
       if (change === 'lost' || wasOpen) wasLost = change === 'lost'
       if (change === 'lost' || signal.aborted) continue
-      if (this.#place !== place) this.#ending = undefined
       this.#place = place
       after = change.offset
       isOwn = true
@@ -196,11 +215,16 @@ function assertPassing(
 ): void {
   if (lasting.has(errorCode(error))) throw error
   const errors = places.map((place) => failures.get(place))
-  const isOwn = (each: unknown): boolean =>
-    ofOneNode.has(errorCode(errorCode(each) === 'STORE_UNREACHABLE' ? (each as Error).cause : each))
-  const own = errors.find(isOwn)
-  if (own !== undefined && errors.every((each) => isOwn(each) || errorCode(each) === 'STORE_UNREACHABLE'))
+  const own = errors.find(isOfOneNode)
+  if (
+    own !== undefined &&
+    errors.every((each) => isOfOneNode(each) || errorCode(each) === 'STORE_UNREACHABLE')
+  )
     throw own as Error
+}
+
+function isOfOneNode(error: unknown): boolean {
+  return ofOneNode.has(errorCode(errorCode(error) === 'STORE_UNREACHABLE' ? (error as Error).cause : error))
 }
 
 function behind(place: string, after: number): string {

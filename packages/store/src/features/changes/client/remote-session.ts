@@ -12,8 +12,10 @@ import { errorOf } from '../../../protocol/reply.ts'
 import { Transfer, type TransferOptions } from '../../../client/events/transfer.ts'
 import type { ChosenRows, RowsByTable } from './chosen-rows.ts'
 
-/** Dependencies of a {@link RemoteSession}. `ask` sends to one node. */
-export interface RemoteSessionOptions extends TransferOptions {
+/** Dependencies of a {@link RemoteSession}. */
+export interface RemoteSessionOptions extends Omit<TransferOptions, 'ask'> {
+  /** Sends to one node. @param isOpening - the message opens a session. A request for the rest of its response does not */
+  readonly ask: (message: Uint8Array, timeoutMs: number, isOpening: boolean) => Promise<Uint8Array>
   readonly chosen: ChosenRows
   readonly signal: AbortSignal
 }
@@ -32,6 +34,8 @@ export class RemoteSession {
   /** 0 while there is none. */
   #id = 0
   #polls = 0
+  /** Whether the next message opens a session. */
+  #isOpening = false
   /** The `origin` of the last change. */
   #origin = 0
   /** Milliseconds for which the node may hold the current request. */
@@ -41,7 +45,11 @@ export class RemoteSession {
     this.#options = options
     this.#transfer = new Transfer({
       ...options,
-      ask: (message, timeoutMs) => options.ask(message, timeoutMs + this.#waitMs),
+      ask: (message, timeoutMs) => {
+        const isOpening = this.#isOpening
+        this.#isOpening = false
+        return options.ask(message, timeoutMs + this.#waitMs, isOpening)
+      },
     })
   }
 
@@ -80,14 +88,14 @@ export class RemoteSession {
     return 'lost'
   }
 
-  /** Tells the node, so that it responds to a waiting poll and releases a pinned state. @returns when it has responded or failed */
-  async end(): Promise<void> {
+  /** Tells the node, so that it responds to a waiting poll and releases a pinned state. */
+  end(): void {
     const { ask, timeoutMs, logger } = this.#options
     if (!this.isOpen) return
     const message = messageOf({ session: this.#id, waitMs: 0, poll: 0 })
     this.#id = 0
     // The session also ends when it is not polled.
-    await ask(message, timeoutMs).catch((err: unknown) =>
+    ask(message, timeoutMs, false).catch((err: unknown) =>
       logger.debug({ err }, 'cannot end a session of changes'),
     )
   }
@@ -98,7 +106,8 @@ export class RemoteSession {
 
   async #send(request: ChangesRequest): Promise<ChangePage> {
     this.#waitMs = request.waitMs
-    if (request.session === 0) this.#polls = 0
+    this.#isOpening = request.session === 0
+    if (this.#isOpening) this.#polls = 0
     const reply = decodeRead(await raceSignal(this.#transfer.once(messageOf(request)), this.#options.signal))
     if (reply.kind === 'failed') throw errorOf(changesCommand, reply)
     const page = decodeChangePage(reply.answer)
