@@ -27,6 +27,7 @@ export type ClientMembers = Omit<Members, 'join' | 'view'>
 export function clientMembers(options: ClientMembersOptions): ClientMembers {
   const { leaderAddress, search, send } = options
   const ask = async (request: MembersRequest): Promise<MembersReply> => {
+    options.signal.throwIfAborted()
     const address = leaderAddress()
     const reply: MembersReply =
       address === undefined ? { elsewhere: true } : await exchange(request, (bytes) => send(address, bytes))

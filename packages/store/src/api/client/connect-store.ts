@@ -16,6 +16,7 @@ import { openReader } from '../../client/events/open-reader.ts'
 import type { EventsOptions, EventStreams, SubscribeOptions } from '../../client/events/event-streams.ts'
 import { comparingCaller } from '../../client/events/tags/comparing-caller.ts'
 import { awaitPurge } from '../../client/calls/await-purge.ts'
+import { clientClosed } from '../../client/calls/node-errors.ts'
 import { Forwarder } from '../../client/calls/forwarder.ts'
 import { overdueMs, overdueStepMs, Resends } from '../../client/calls/resends.ts'
 import { remoteSurvey } from '../../features/consumers/consumer-reads.ts'
@@ -49,7 +50,7 @@ export interface StoreClient<D extends Definition>
    * `peers` that responds, or else with a voter that it has learned, until a peer has caught up with its reads.
    *
    * @throws the command's `Refusal`; STORE_READ_ONLY: the command writes; STORE_UNREACHABLE; STORE_INPUT_INVALID,
-   *   STORE_COMMAND_FAILED
+   *   STORE_COMMAND_FAILED, STORE_CLOSED
    */
   readonly read: Execute<D>
   /**
@@ -85,7 +86,7 @@ export interface StoreClient<D extends Definition>
   purge(options?: { readonly signal?: AbortSignal }): Promise<void>
   /** Lists and changes the members. @throws STORE_CLOSED, and what `Members` throws */
   readonly members: ClientMembers
-  /** Closes the connections. Pending calls reject with STORE_CLOSED or STORE_OUTCOME_UNKNOWN. Idempotent. */
+  /** Closes the connections. Pending calls reject with STORE_CLOSED or STORE_OUTCOME_UNKNOWN, and later ones with STORE_CLOSED. Idempotent. */
   close(): Promise<void>
 }
 
@@ -305,7 +306,7 @@ export function connectStore<D extends Definition>(
 
   let closing: Promise<void> | undefined
   const close = async (): Promise<void> => {
-    const why = new StoreError('STORE_CLOSED', 'the client was closed')
+    const why = clientClosed()
     finder.close()
     closed.abort(why)
     caller.close(why)

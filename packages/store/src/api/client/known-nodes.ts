@@ -1,5 +1,6 @@
 import { type Clock, errorCode, limitRepeats, type Logger } from '@quorate/base'
 import { type Address, TransportError } from '@quorate/transport'
+import { clientClosed } from '../../client/calls/node-errors.ts'
 import {
   decodeLocated,
   encodeLocateQuestion,
@@ -220,7 +221,7 @@ export class KnownNodes {
     )
     await Promise.all(asked)
     this.surveyEndMs = clock.now()
-    if (connections.isClosed) throw new TransportError('TRANSPORT_CLOSED', 'the client was closed')
+    if (connections.isClosed) throw clientClosed()
     return responses
   }
 

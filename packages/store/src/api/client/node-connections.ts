@@ -1,4 +1,5 @@
 import { type Address, type RpcClient, RpcError, type Transport } from '@quorate/transport'
+import { clientClosed } from '../../client/calls/node-errors.ts'
 import { taggedExecuteApi, type TaggedResponse, unknownCluster } from '../../protocol/command-api.ts'
 
 /** Dependencies of {@link NodeConnections}. */
@@ -22,7 +23,7 @@ export class NodeConnections {
     this.#clusterId = options.clusterId === undefined ? unknownCluster : Buffer.from(options.clusterId)
   }
 
-  /** Sends a message of the store. @throws INCONSISTENT_CLUSTER_ID, and what `RpcClient.request` throws */
+  /** Sends a message of the store. @throws STORE_CLOSED, INCONSISTENT_CLUSTER_ID, and what `RpcClient.request` throws */
   async ask(address: Address, message: Uint8Array, timeoutMs?: number): Promise<Uint8Array> {
     return (await this.askTagged(address, message, timeoutMs)).message
   }
@@ -56,16 +57,27 @@ export class NodeConnections {
     await Promise.all(Array.from(this.#clients.values(), (client) => client.close()))
   }
 
-  #send(
+  async #send(
     address: Address,
     message: Uint8Array,
     timeoutMs: number,
     storeId: string | undefined,
   ): Promise<TaggedResponse> {
     const { connect } = this.#options
+    this.#assertOpen()
     const client = this.#clients.get(address) ?? connect(address)
     this.#clients.set(address, client)
-    return client.request(taggedExecuteApi, { clusterId: this.#clusterId, storeId, message }, { timeoutMs })
+    try {
+      const request = { clusterId: this.#clusterId, storeId, message }
+      return await client.request(taggedExecuteApi, request, { timeoutMs })
+    } catch (error) {
+      this.#assertOpen()
+      throw error
+    }
+  }
+
+  #assertOpen(): void {
+    if (this.isClosed) throw clientClosed()
   }
 }
 

@@ -39,7 +39,7 @@ export class SteadyNode<Place extends string> {
     return this
   }
 
-  /** Tries each node at most once. @throws STORE_NOT_AUTHORIZED, STORE_INPUT_TOO_LARGE, STORE_RESULT_TOO_LARGE; STORE_UNREACHABLE, whose `cause` is a refused login if there was one */
+  /** Tries each node at most once. @throws STORE_CLOSED, STORE_NOT_AUTHORIZED, STORE_INPUT_TOO_LARGE, STORE_RESULT_TOO_LARGE; STORE_UNREACHABLE, whose `cause` is a refused login if there was one */
   async ask(request: Uint8Array, timeoutMs?: number): Promise<Uint8Array> {
     const failures: string[] = []
     let cause: unknown
@@ -60,6 +60,7 @@ export class SteadyNode<Place extends string> {
         if (place !== from) this.#current = place
         return answer
       } catch (error) {
+        if (error instanceof StoreError && error.code === 'STORE_CLOSED') throw error
         assertAuthorized(error)
         assertFitted(error)
         if (['RPC_LOGIN_FAILED', 'RPC_NOT_AUTHENTICATED'].includes(errorCode(error) ?? '')) cause = error

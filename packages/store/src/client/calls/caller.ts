@@ -1,4 +1,4 @@
-import { backoffMs, type Clock, EarliestTimer, type Random } from '@quorate/base'
+import { backoffMs, type Cancel, type Clock, EarliestTimer, type Random } from '@quorate/base'
 import type { Asker } from '../../protocol/asker.ts'
 import {
   type Answer,
@@ -55,6 +55,8 @@ export class Caller {
   /** In the order of their sequences. */
   readonly #calls = new InFlight<SentCall>()
   readonly #runs = new Runs<SentCall>((attempt) => this.#ended(attempt))
+  /** The timers of the calls that are to be sent again. */
+  readonly #retries = new Set<Cancel>()
   /** Calls that have their result, and wait until their writes are visible here. */
   #unseen: SentCall[] = []
   #leadership: Leadership | undefined
@@ -131,10 +133,10 @@ export class Caller {
 
   /** The leader is unchanged: sends the calls again whose frames from before `askedMs` may have been lost. */
   resendOverdue(askedMs: number): void {
-    const { resends, clock } = this.#options
+    const { resends } = this.#options
     if (resends === undefined) return
     // Never in this tick: in a bundle with the pending calls of a probe, the copies would be returned as pending and sent once more.
-    clock.setTimer(resends.delayMs, () => {
+    this.#after(resends.delayMs, () => {
       for (const call of resends.take(this.#calls, askedMs)) this.#send(call)
     })
   }
@@ -155,6 +157,7 @@ export class Caller {
   close(why: StoreError): void {
     this.#closed = why
     this.#timer.cancel()
+    for (const cancel of this.#retries) cancel()
     for (const call of this.#calls) {
       if (call.answered !== undefined) this.#resolve(call)
       else this.#settle(call).reject(call.doubts > 0 ? unknown(call, why.message) : why)
@@ -275,9 +278,18 @@ export class Caller {
 
   #sendLater(call: SentCall, delayMs: number = retryMs): void {
     const { attempt } = call
-    this.#options.clock.setTimer(delayMs, () => {
+    this.#after(delayMs, () => {
       if (call.attempt === attempt && !call.isOver) this.#send(call)
     })
+  }
+
+  #after(delayMs: number, retry: () => void): void {
+    if (this.#closed !== undefined) return
+    const cancel = this.#options.clock.setTimer(delayMs, () => {
+      this.#retries.delete(cancel)
+      retry()
+    })
+    this.#retries.add(cancel)
   }
 
   /** The sequence up to which all results of the session of `call` have arrived. */

@@ -76,3 +76,8 @@ export function afterErased(after: number): StoreError {
   const message = `the event at offset ${after}, the \`after\` of \`unchanged\`, was erased; nothing was written. Read the query of \`unchanged\`, and pass the offset of its last event`
   return new StoreError('STORE_CONDITION_FAILED', message, { offset: after })
 }
+
+/** STORE_CLOSED, for the calls of a client. */
+export function clientClosed(): StoreError {
+  return new StoreError('STORE_CLOSED', 'the client was closed')
+}
