@@ -35,7 +35,10 @@ export function nodeCaller(
     random,
     timeoutMs: commandTimeoutMs,
     offset,
-    appendFailure: () => ordering.appendFailure,
+    explain: () => {
+      const cause = ordering.appendFailure
+      return cause && { text: `cannot append to the log: ${cause.message}`, cause }
+    },
     send: (leaderId, request, recipient) => {
       if (leaderId === ordering.nodeId) return answer(request, recipient)
       const resume = (): Promise<Reply> => replyOf((later) => forward(leaderId, request, later))

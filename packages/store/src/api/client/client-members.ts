@@ -16,6 +16,8 @@ export interface ClientMembersOptions {
   readonly leaderAddress: () => Address | undefined
   /** Looks for the current leader. */
   readonly search: () => void
+  /** Keeps a search from ending while `request` is pending. */
+  readonly whileWaiting: (request: Promise<unknown>) => Promise<unknown>
   /** @throws if no response arrived */
   readonly send: (address: Address, request: Uint8Array) => Promise<Uint8Array>
 }
@@ -34,7 +36,8 @@ export function clientMembers(options: ClientMembersOptions): ClientMembers {
     if ('elsewhere' in reply) search()
     return reply
   }
-  const asked = (request: MembersRequest): Promise<unknown> => requestFromLeader({ ...options, ask }, request)
+  const asked = (request: MembersRequest): Promise<unknown> =>
+    options.whileWaiting(requestFromLeader({ ...options, ask }, request))
   return {
     list: async () => (await asked({ do: 'list' })) as readonly Member[],
     add: async (id, address) => void (await asked({ do: 'add', id, address })),

@@ -132,10 +132,25 @@ export function connectStore<D extends Definition>(
 
   const resends = new Resends(clock)
   let leader: KnownLeader | undefined
+  /** The last failure of a request, until its node or the leader responds. */
+  let failure: { readonly address: Address; readonly error: Error } | undefined
+  const noting = async <Response>(address: Address, request: Promise<Response>): Promise<Response> => {
+    try {
+      const response = await request
+      if (failure?.address === address) failure = undefined
+      return response
+    } catch (error) {
+      failure = { address, error: error as Error }
+      throw error
+    }
+  }
+  let memberRequests = 0
   const finder = new LeaderFinder({
     places,
     clock,
-    ask: (address) => nodes.leaderAt(address),
+    isNeeded: (): boolean => !caller.isIdle || memberRequests > 0,
+    isUnlisted: (address) => nodes.store.voters.length > 0 && !nodes.store.voters.includes(address),
+    ask: (address) => noting(address, nodes.leaderAt(address)),
     onFound: (found, isLate, showsLoss, askedMs) => {
       // Each client listener names its own address. Every call moves there, or new calls would overtake those in flight.
       if (
@@ -163,7 +178,7 @@ export function connectStore<D extends Definition>(
         if (leader === addressed) finder.search()
       })
       try {
-        return await askOwn(leader.address, request)
+        return await noting(leader.address, askOwn(leader.address, request))
       } finally {
         late()
       }
@@ -183,6 +198,7 @@ export function connectStore<D extends Definition>(
     const addressed = leader
     forwarder.forward(leaderId, request, {
       resolve(reply) {
+        failure = undefined
         if (reply.kind === 'not-leader') finder.search()
         else if (reply.kind === 'outcome-unknown') loseLeader(addressed, request.term)
         // A client has no image that must catch up before the result is returned.
@@ -201,6 +217,13 @@ export function connectStore<D extends Definition>(
     offset: () => 0,
     send,
     resends,
+    explain: () => {
+      const facts = [
+        leader && `the leader is at ${leader.address}`,
+        failure && `last failure, at ${failure.address}: ${failure.error.message}`,
+      ].filter((fact) => fact !== undefined)
+      return facts.length === 0 ? undefined : { text: facts.join('; '), cause: failure?.error }
+    },
     pausedUntilMs: () => nodes.surveyEndMs,
   })
 
@@ -243,6 +266,10 @@ export function connectStore<D extends Definition>(
     signal: closed.signal,
     leaderAddress: () => leader?.address,
     search: () => finder.search(),
+    whileWaiting: (request) => {
+      memberRequests += 1
+      return request.finally(() => (memberRequests -= 1))
+    },
     send: askOwn,
   })
 
@@ -271,9 +298,9 @@ export function connectStore<D extends Definition>(
     lastErasure: () => erasures,
     moves: () => nodes.store.moves,
   })
-  const comparing = comparingCaller(caller, { ...ports, comparison, reader: events })
+  const comparing = comparingCaller(finding, { ...ports, comparison, reader: events })
   const call: Caller['call'] = (command, input, take, callOptions) => {
-    const result = found(comparing.call(command, input, take, callOptions))
+    const result = comparing.call(command, input, take, callOptions)
     return callOptions?.erase === undefined ? result : result.finally(() => (erasures += 1))
   }
 

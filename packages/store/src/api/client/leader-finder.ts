@@ -7,6 +7,10 @@ export interface LeaderFinderOptions<Place> {
   /** The nodes to ask, cyclically in this order. Its owner may change the list. */
   readonly places: readonly Place[]
   readonly clock: Clock
+  /** Whether a call waits. Without one, a search ends once it has asked each node. */
+  readonly isNeeded: () => boolean
+  /** Whether the latest list of voters lacks it. It may be an alias or an observer, so it is asked, but the search does not wait for it. */
+  readonly isUnlisted: (place: Place) => boolean
   /** @returns the leader that the node there knows, if any @throws if it does not respond */
   readonly ask: (place: Place) => Promise<KnownLeader | undefined>
   /**
@@ -22,12 +26,18 @@ const askAgainMs = 20
 /** Milliseconds to wait for one node before the next is asked. */
 const answerTimeoutMs = 500
 
+interface Question {
+  readonly search: object
+  readonly askedMs: number
+  isPending: boolean
+}
+
 /** Finds the leader by asking the nodes in turn. */
 export class LeaderFinder<Place> {
   readonly #options: LeaderFinderOptions<Place>
   readonly #closed = new AbortController()
   /** The newest question to each node, while it is in flight. */
-  readonly #questions = new Map<Place, { isPending: boolean }>()
+  readonly #questions = new Map<Place, Question>()
   #next = 0
   /** Identifies the search in progress. */
   #current: object | undefined
@@ -48,7 +58,7 @@ export class LeaderFinder<Place> {
   }
 
   async #search(search: object): Promise<void> {
-    const { places, clock, ask, onFound } = this.#options
+    const { places, clock, ask, onFound, isNeeded, isUnlisted } = this.#options
     const { signal } = this.#closed
     const isOver = (): boolean => signal.aborted || this.#current !== search
     const take = (leader: KnownLeader | undefined, askedMs: number, showsLoss: boolean): void => {
@@ -56,13 +66,18 @@ export class LeaderFinder<Place> {
       this.#current = undefined
       onFound(leader, clock.now() - askedMs >= answerTimeoutMs, showsLoss, askedMs)
     }
-    while (!isOver()) {
+    for (let turns = 0; !isOver(); turns++) {
+      if (turns >= places.length && !isNeeded()) return void (this.#current = undefined)
       if (this.#next > 0) await sleep(clock, askAgainMs, signal).catch(() => undefined)
       if (isOver()) return
       const place = places[this.#next % places.length] as Place
       this.#next += 1
       const askedMs = clock.now()
-      const [previous, question] = [this.#questions.get(place), { isPending: true }]
+      const previous = this.#questions.get(place)
+      const waits = !isUnlisted(place)
+      // A second question before the first is overdue would make a distant node look like a lossy one.
+      if (!waits && previous?.search === search && askedMs - previous.askedMs < answerTimeoutMs) continue
+      const question = { search, askedMs, isPending: true }
       this.#questions.set(place, question)
       const response = ask(place).finally(() => {
         question.isPending = false
@@ -70,14 +85,11 @@ export class LeaderFinder<Place> {
       })
       // A node that fails is skipped, and the caller's deadline reports that no leader was found. A late response still counts,
       // because on a slow link every one is late.
-      await within(
-        clock,
-        answerTimeoutMs,
-        response.then(
-          (leader) => take(leader, askedMs, previous?.isPending === true),
-          () => undefined,
-        ),
+      const taken = response.then(
+        (leader) => take(leader, askedMs, previous?.isPending === true),
+        () => undefined,
       )
+      if (waits) await within(clock, answerTimeoutMs, taken)
     }
   }
 }

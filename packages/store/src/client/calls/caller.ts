@@ -20,6 +20,12 @@ import type { Leadership } from '../../protocol/ordering.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import { wasNotExecuted } from '../../protocol/not-executed.ts'
 
+/** An addition to the message of an error, and its cause. */
+export interface Explanation {
+  readonly text: string
+  readonly cause: Error | undefined
+}
+
 /** Dependencies of a caller. */
 export interface CallerOptions {
   readonly clock: Clock
@@ -28,8 +34,8 @@ export interface CallerOptions {
   readonly timeoutMs: number
   /** Records this node has folded: where a new session is born. */
   readonly offset: () => number
-  /** Why the log backend currently cannot append, if it knows. */
-  readonly appendFailure?: () => Error | undefined
+  /** What may be keeping calls from the leader. The error of a call that runs out of time includes it. */
+  readonly explain?: () => Explanation | undefined
   /** @default only a failure, a refusal or another leader sends a call again */
   readonly resends?: Resends
   /** The end of the newest pause, in which `send` holds calls back. The timeout of an earlier call begins again there, once. */
@@ -124,6 +130,10 @@ export class Caller {
       call.refusals = 0
       if (call.answered === undefined) this.#send(call)
     }
+  }
+
+  get isIdle(): boolean {
+    return this.#calls.oldest === undefined
   }
 
   /** Whether a call waits after a refusal, which may mean that another node leads. */
@@ -316,7 +326,7 @@ export class Caller {
         this.#expiredMs = nowMs
         const error =
           call.doubts > 0 ? unknown(call, 'no response arrived within commandTimeoutMs') : noLeaderError(call)
-        this.#settle(call).reject(withCause(error, this.#options.appendFailure?.()))
+        this.#settle(call).reject(explained(error, this.#options.explain?.()))
       }
     }
     this.#timer.arm(earliestMs)
@@ -328,10 +338,10 @@ export class Caller {
   }
 }
 
-function withCause(error: StoreError, cause: Error | undefined): StoreError {
-  if (cause === undefined) return error
-  const message = `${error.message} (cannot append to the log: ${cause.message})`
-  return new StoreError(error.code, message, error.details, { cause })
+function explained(error: StoreError, explanation: Explanation | undefined): StoreError {
+  if (explanation === undefined) return error
+  const { text, cause } = explanation
+  return new StoreError(error.code, `${error.message} (${text})`, error.details, cause && { cause })
 }
 
 function unknown({ command }: SentCall, why: string): StoreError {
