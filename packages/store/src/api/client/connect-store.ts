@@ -46,8 +46,9 @@ import { Transfer } from '../../client/events/transfer.ts'
 export interface StoreClient<D extends Definition>
   extends Commands<D>, EventStreams<D>, Consuming<D>, AsyncDisposable {
   /**
-   * Runs read-only commands on one node's image. It needs no leader, and may be stale. It stays with the first of
-   * `peers` that responds, or else with a voter that it has learned, until a peer has caught up with its reads.
+   * Runs read-only commands on one node's image. It needs no leader, and may be stale. A node that is still loading
+   * the store serves none. A result is older than an earlier one only if every reachable node is, and the client then warns
+   * with STORE_NODE_BEHIND. It stays with the first of `peers` that responds, or else with a voter until a peer has caught up.
    *
    * @throws the command's `Refusal`; STORE_READ_ONLY: the command writes; STORE_UNREACHABLE; STORE_INPUT_INVALID,
    *   STORE_COMMAND_FAILED, STORE_CLOSED
@@ -240,19 +241,12 @@ export function connectStore<D extends Definition>(
           'STORE_INPUT_INVALID',
           `${command}: a read takes no options; call it with \`execute\``,
         )
-      for (;;) {
-        const response = askNode(encodeRead({ command, input }))
-        const { returns } = steady
-        const reply = decodeRead(await response)
-        if (reply.kind === 'failed') throw errorOf(command, reply)
-        // Reads have returned to a peer meanwhile, which may lack this offset. The next result would then go back.
-        if (returns !== steady.returns && nodes.lost.isUnread(reply.offset)) continue
-        nodes.lost.onRead(reply.offset)
-        return take(reply.answer)
-      }
+      const reply = decodeRead(await askNode(encodeRead({ command, input })))
+      if (reply.kind === 'failed') throw errorOf(command, reply)
+      return take(reply.answer)
     },
   })
-  const reader = readerOn((message) => steady.ask(message))
+  const reader = readerOn((message) => nodes.reads.read(steady, message))
   const pacing = { clock, logger: limitRepeats(logger, clock), timeoutMs: commandTimeoutMs }
   const surveys = new Transfer({ ...pacing, ask: steady.ask.bind(steady) })
   const peer = new SteadyNode(Object.values(peers), ask)

@@ -9,6 +9,7 @@ import {
   maxVoters,
 } from '../../protocol/messages/leader-message.ts'
 import { LostPeers } from './lost-peers.ts'
+import { MonotonicReads } from './monotonic-reads.ts'
 import type { NodeConnections } from './node-connections.ts'
 import { OwnStore } from './own-store.ts'
 import { repeat } from './repeat.ts'
@@ -48,6 +49,7 @@ export class KnownNodes {
   readonly #options: KnownNodesOptions
   readonly store: OwnStore
   readonly lost: LostPeers
+  readonly reads: MonotonicReads
   /** Until when the client last waited for its own store, because a peer had another. */
   surveyEndMs = -Infinity
   /** The addresses whose current connection leads to the client's store, and the checks in flight. */
@@ -69,12 +71,23 @@ export class KnownNodes {
   constructor(options: KnownNodesOptions) {
     this.#options = options
     this.places = [...options.peers]
-    this.lost = new LostPeers({ ...options, storeId: () => this.store.id })
+    this.lost = new LostPeers({
+      ...options,
+      storeId: () => this.store.id,
+      readOffset: () => this.reads.offset,
+    })
+    this.reads = new MonotonicReads({
+      onBehind: (address) => {
+        if (options.peers.includes(address)) this.lost.add(address)
+      },
+      logger: limitRepeats(options.logger, options.clock),
+    })
     this.store = new OwnStore({
       survey: () => this.#survey(),
       onMoved: () => {
         this.#trusted = undefined
         this.#checked.clear()
+        this.reads.reset()
         this.lost.reset()
       },
       logger: limitRepeats(options.logger, options.clock),

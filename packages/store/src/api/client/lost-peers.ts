@@ -9,6 +9,8 @@ export interface LostPeersOptions {
   readonly peers: readonly Address[]
   readonly connections: Pick<NodeConnections, 'ask'>
   readonly storeId: () => string | undefined
+  /** See `MonotonicReads.offset`. Reads of events are linearizable, so they do not count. */
+  readonly readOffset: () => number
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -33,40 +35,28 @@ const backoff = { minMs: 100, maxMs: 10_000, factor: 1.5 }
 export class LostPeers {
   readonly #options: LostPeersOptions
   readonly #peers = new Map<Address, LostPeer>()
-  #readOffset = 0
 
   constructor(options: LostPeersOptions) {
     this.#options = options
   }
 
-  /** A request to this peer has failed. */
+  /** A request to this peer has failed, or the peer is behind. */
   add(place: Address): void {
     const known = this.#peers.get(place)
     if (known === undefined || known.offset !== undefined)
       this.#peers.set(place, { place, probeAtMs: -Infinity, backoffMs: backoff.minMs })
   }
 
-  /** A read has returned the image at `offset`. Reads of events are linearizable, so they need not report theirs. */
-  onRead(offset: number): void {
-    this.#readOffset = Math.max(this.#readOffset, offset)
-  }
-
-  /** Whether `offset` is beyond every result that the client has returned. */
-  isUnread(offset: number): boolean {
-    return offset > this.#readOffset
-  }
-
   /** The client has moved to another store, which has other offsets. */
   reset(): void {
-    this.#readOffset = 0
     for (const place of this.#peers.keys()) this.add(place)
   }
 
   readonly preferredTo: Preference<Address> = (current) => {
-    const { peers, clock } = this.#options
+    const { peers, clock, readOffset } = this.#options
     if (peers.includes(current)) return undefined
     for (const peer of this.#peers.values()) {
-      if (peer.offset !== undefined && peer.offset >= this.#readOffset) return peer
+      if (peer.offset !== undefined && peer.offset >= readOffset()) return peer
       if (clock.now() >= peer.probeAtMs) void this.#probe(peer)
     }
     return undefined

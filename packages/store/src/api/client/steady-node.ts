@@ -6,6 +6,9 @@ import { assertFitted } from '../../protocol/frame-limit.ts'
 /** Sends a message to the node at `place`. */
 export type AskAt<Place> = (place: Place, request: Uint8Array, timeoutMs?: number) => Promise<Uint8Array>
 
+/** How far a response is behind. With a positive number the next node is tried, and the least lag wins. */
+type LagOf<Place> = (answer: Uint8Array, place: Place) => number
+
 /** Names a place to return to from `current`. Each return of a node is another object, and is tried once. */
 export type Preference<Place> = (current: Place) => { readonly place: Place } | undefined
 
@@ -15,8 +18,6 @@ export type Preference<Place> = (current: Place) => { readonly place: Place } | 
  * It never looks for the leader, so it also works without one.
  */
 export class SteadyNode<Place extends string> {
-  /** How often it has returned to a preferred place. */
-  returns = 0
   readonly #places: readonly Place[]
   readonly #ask: AskAt<Place>
   readonly #preferredTo: Preference<Place> | undefined
@@ -40,7 +41,8 @@ export class SteadyNode<Place extends string> {
   }
 
   /** Tries each node at most once. @throws STORE_CLOSED, STORE_NOT_AUTHORIZED, STORE_INPUT_TOO_LARGE, STORE_RESULT_TOO_LARGE; STORE_UNREACHABLE, whose `cause` is a refused login if there was one */
-  async ask(request: Uint8Array, timeoutMs?: number): Promise<Uint8Array> {
+  async ask(request: Uint8Array, timeoutMs?: number, lagOf?: LagOf<Place>): Promise<Uint8Array> {
+    let best: { readonly place: Place; readonly answer: Uint8Array; readonly lag: number } | undefined
     const failures: string[] = []
     let cause: unknown
     let internal: unknown
@@ -49,16 +51,15 @@ export class SteadyNode<Place extends string> {
     if (preferred && preferred !== this.#tried) {
       this.#current = preferred.place
       this.#tried = preferred
-      this.returns += 1
     }
     const from = this.#current
     const first = Math.max(0, this.#places.indexOf(from as Place))
     for (const place of [...this.#places.slice(first), ...this.#places.slice(0, first)]) {
       try {
         const answer = await this.#ask(place, request, timeoutMs)
-        // A long poll that ends must not undo a later move.
-        if (place !== from) this.#current = place
-        return answer
+        const lag = lagOf?.(answer, place) ?? 0
+        if (lag < (best?.lag ?? Infinity)) best = { place, answer, lag }
+        if (lag <= 0) break
       } catch (error) {
         if (error instanceof StoreError && error.code === 'STORE_CLOSED') throw error
         assertAuthorized(error)
@@ -68,6 +69,11 @@ export class SteadyNode<Place extends string> {
         if (errorCode(error) === 'RPC_TIMEOUT') timeout = error
         failures.push(`${place}: ${(error as Error).message}`)
       }
+    }
+    if (best !== undefined) {
+      // A long poll that ends must not undo a later move.
+      if (best.place !== from) this.#current = best.place
+      return best.answer
     }
     const what = cause === undefined ? 'no node responded' : 'authentication failed'
     cause ??= internal ?? timeout
