@@ -45,7 +45,7 @@ import { orderedIn, readRaftLog } from './read-raft-log.ts'
 import { replay } from './replay.ts'
 import { isCommittedLost, resetAdvice, withResetAdvice } from './restore-watch.ts'
 import { mayHaveMajority, mayRun } from './running-voters.ts'
-import { messageType } from '../../protocol/messages/message-type.ts'
+import { isBundle, messageType } from '../../protocol/messages/message-type.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import { reportHealth } from '../../problems/backend-health.ts'
 import { type QuorumFacts, quorumTroubles } from './quorum-health.ts'
@@ -68,6 +68,10 @@ export class RaftOrdering implements Ordering {
   #hasStopped = false
   #loadedPieces = 0
   #loadedEnd = 0
+  /** Whether the follower was last told that it leads. */
+  #isTold = false
+  /** Resolves when it is next told of a leader, or at the close. */
+  #nextLeadership = Promise.withResolvers<void>()
   readonly #splits = new Map<NodeId, string>()
   #answer: Parameters<CommandLink['serve']>[0] | undefined
 
@@ -117,6 +121,9 @@ export class RaftOrdering implements Ordering {
         const told = this.#told(leadership)
         follower.leadership(told)
         if (told.isOwn) resolve()
+        this.#isTold = told.isOwn
+        this.#nextLeadership.resolve()
+        this.#nextLeadership = Promise.withResolvers()
       },
       snapshot: () => follower.snapshot(),
       snapshotMade: () => follower.snapshotMade(),
@@ -233,6 +240,8 @@ export class RaftOrdering implements Ordering {
     this.#raft?.attachments.serve(inAttachments(answer))
     const { link, peers = {} } = this.#options
     const respond = async (request: Uint8Array, asker?: Asker): Promise<Uint8Array> => {
+      // Other nodes already name this one. If it refused commands now, later ones would overtake their retries.
+      if (isBundle(request) && this.#isAboutToLead) await this.#nextLeadership.promise
       const answered = asker && answerClient(request, asker, this.#leader)
       if (answered !== undefined) return answered
       switch (request[0]) {
@@ -310,6 +319,7 @@ export class RaftOrdering implements Ordering {
 
   async close(): Promise<void> {
     this.#closing.abort(new StoreError('STORE_CLOSED', 'the store was closed'))
+    this.#nextLeadership.resolve()
     await this.#raft?.close()
     await this.#options.release?.()
   }
@@ -325,6 +335,11 @@ export class RaftOrdering implements Ordering {
       joinsAutomatically: onVoting !== undefined,
       loadedPieces: this.#loading && this.#loadedPieces,
     }
+  }
+
+  /** Whether it is elected, and has yet to apply the batches before its term. */
+  get #isAboutToLead(): boolean {
+    return !this.#isTold && !this.#closing.signal.aborted && this.raft.status().role === 'leader'
   }
 
   get #isReady(): boolean {
