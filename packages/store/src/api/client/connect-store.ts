@@ -320,7 +320,7 @@ export function connectStore<D extends Definition>(
     namesLeader: nodes.namesLeader,
     ask: async (address, message, timeoutMs, verifies) => {
       closed.signal.throwIfAborted()
-      const node = new SteadyNode([address], verifies ? askPlace : connections.ask.bind(connections))
+      const node = new SteadyNode([address], verifies ? askPlace : nodes.poll)
       return node.ask(message, timeoutMs)
     },
   })

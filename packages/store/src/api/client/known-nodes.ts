@@ -106,6 +106,14 @@ export class KnownNodes {
     return response.message
   }
 
+  /** Like `ask`, for a frequent request. Only a changed tag makes it ask for the voters, and a missing one does not. */
+  readonly poll = async (address: Address, message: Uint8Array, timeoutMs?: number): Promise<Uint8Array> => {
+    const response = await this.#options.connections.askTagged(address, message, timeoutMs)
+    // A client listener has a tag, and names no voters.
+    if (response.votersTag !== 0 && this.store.voters.length > 0) this.#refresh(address, response.votersTag)
+    return response.message
+  }
+
   /** Like `ask`. @throws also if the node belongs to another store; the message is then not executed */
   readonly askOwn = async (
     address: Address,

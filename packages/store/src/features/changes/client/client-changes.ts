@@ -39,7 +39,7 @@ const maxWaitMs = 12_000
 /** A connection serves a limited number of requests at a time. Beyond this many iterations, all polls take turns, so that commands get through. */
 const maxLongPolls = 256
 const briefMs = 250
-/** Milliseconds between two questions for the voters during a session. One for each poll would double its cost. */
+/** Milliseconds between two questions for the voters during a session, for nodes whose responses have no tag of them. */
 const verifyMs = 60_000
 
 const unreachable: RetryPolicy = {
