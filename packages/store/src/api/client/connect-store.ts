@@ -200,7 +200,9 @@ export function connectStore<D extends Definition>(
     forwarder.forward(leaderId, request, {
       resolve(reply) {
         failure = undefined
-        if (reply.kind === 'not-leader') finder.search()
+        // A peer may be the target of the move.
+        const hasMoved = reply.kind === 'failed' && reply.code === 'STORE_MOVED'
+        if (reply.kind === 'not-leader' || hasMoved) finder.search()
         else if (reply.kind === 'outcome-unknown') loseLeader(addressed, request.term)
         // A client has no image that must catch up before the result is returned.
         recipient.resolve(reply.kind === 'answered' ? new Answer(reply.answer, 0, reply.times) : reply)

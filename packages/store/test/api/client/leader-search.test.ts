@@ -1,4 +1,6 @@
+import { errorCode } from '@quorate/base'
 import t from 'tap'
+import { moveStore } from '../../../src/index.ts'
 import { threeVoters } from '../../support/client-site.ts'
 
 t.test('a command that finds no leader has the last failure as its cause', async (t) => {
@@ -44,4 +46,18 @@ t.test('an idle client stops searching, and its next call searches again', async
 t.test('a request about members keeps a search alive until a slow node responds', async (t) => {
   const { clock, connect } = await threeVoters(t, { latencyMs: 150 })
   t.equal((await clock.settle(connect(['n2']).client.members.list())).length, 3)
+})
+
+t.test('a writer finds the target of a move among its peers', async (t) => {
+  const { clock, connect, nodes, open } = await threeVoters(t)
+  const { client } = connect(['n1', 'n2', 'n3', 'n4'])
+  await clock.settle(client.execute.count({}))
+  await clock.settle(open(4, { voters: [4], open: (options) => moveStore(nodes[1], options) }))
+  const outcomes: unknown[] = []
+  for (let id = 10; id < 16; id++) {
+    outcomes.push(await clock.settle(client.execute.put({ id, text: '' }).catch(errorCode)))
+    await clock.advance(100)
+  }
+  t.same(outcomes.slice(3), [undefined, undefined, undefined])
+  t.ok(nodes[4].image.notes.get(15))
 })
