@@ -70,7 +70,7 @@ export class RequestHandler {
     // The name of a read is unknown here. Its rights do not cover the options of a command, such as a condition.
     const builtIn = found?.runsOn === 'leader' ? found : undefined
     const refusal = this.#guard?.refusal(request, asker, builtIn)
-    if (refusal !== undefined) return recipient.resolve(refusal)
+    if (refusal !== undefined) return recipient.resolve(this.#unlessCommitted(request, refusal))
     const term = this.#options.term()
     if (term?.number !== request.term) return recipient.resolve({ kind: 'not-leader' })
     const known = replica.sessions.recall(request.session, request.sequence)
@@ -89,5 +89,13 @@ export class RequestHandler {
     const screened = builtIn?.screen?.(asked)
     if (screened !== undefined) return recipient.resolve(screened)
     term.executor.answer(asked, meter?.executes(recipient) ?? recipient)
+  }
+
+  /** The command itself may have ended its caller's right, or made `commandNeeds` throw. The caller may no longer see its result. */
+  #unlessCommitted({ command, session, sequence }: CommandRequest, refusal: Reply): Reply {
+    const { sessions } = this.#options.replica
+    if (refusal.kind !== 'failed' || sessions.recall(session, sequence).kind !== 'answered') return refusal
+    const message = `${command}: its repetition was denied (${refusal.message}); it may have been executed`
+    return { kind: 'failed', code: 'STORE_OUTCOME_UNKNOWN', message }
   }
 }

@@ -158,3 +158,8 @@ export function errorOf(command: string, { code, message, cause }: Failure): Sto
   }
   return new StoreError(code as StoreError['code'], message, details, cause === undefined ? {} : { cause })
 }
+
+/** A node checks the caller's rights before it looks for an earlier attempt, so a denial concerns only the attempt that gets it. */
+export function isDenial(reply: Reply): reply is Failure & { readonly code: 'STORE_NOT_AUTHORIZED' } {
+  return reply.kind === 'failed' && reply.code === 'STORE_NOT_AUTHORIZED'
+}

@@ -4,6 +4,7 @@ import {
   type Answer,
   type CommandRequest,
   errorOf,
+  isDenial,
   type LeaderTimes,
   type Recipient,
   type Reply,
@@ -203,15 +204,17 @@ export class Caller {
       return
     }
     const isRefused = reply.kind === 'failed' && reply.code === 'STORE_INPUT_TOO_LARGE'
-    if (isRefused) call.doubts -= 1
+    const isDenied = isDenial(reply)
+    if (isRefused || isDenied || reply.kind === 'not-leader') call.doubts -= 1
     // A leader gives every attempt of its term the same result. On a slow link, each is overtaken by the next.
     const isResult = reply.kind === 'answered' && number >= call.firstOfTerm && call.answered === undefined
     if (call.isOver || !(isCurrent || isResult)) return
     call.wasUnsent = false
     if (isRefused && call.doubts > 0)
       return this.#settle(call).reject(unknown(call, 'its input is too large to be sent again'))
+    if (isDenied && call.doubts > 0)
+      return this.#settle(call).reject(unknown(call, `its repetition was denied (${reply.message})`))
     const wasUncertain = call.doubts > 1
-    if (reply.kind === 'not-leader') call.doubts -= 1
     const showsLoss = this.#options.resends?.answered(call, number)
     this.#take(call, reply, wasUncertain)
     if (showsLoss === true) this.resendOverdue(call.sentMs)

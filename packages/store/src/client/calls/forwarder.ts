@@ -3,6 +3,7 @@ import { inputTooLarge, payloadBytes } from '../../protocol/frame-limit.ts'
 import {
   type CommandRequest,
   failure,
+  isDenial,
   passOn,
   type Recipient,
   type Reply,
@@ -66,13 +67,13 @@ export class Forwarder {
 
   /**
    * Asks again for `request`, which is in flight on the leader. If the leader no longer knows it, it may have been committed
-   * before that node resigned or crashed.
+   * before that node resigned or crashed. A denial says nothing about it either.
    */
   async #forwardAgain(leaderId: number, request: CommandRequest): Promise<Reply> {
     const reply = await replyOf((recipient) => this.forward(leaderId, request, recipient)).catch(
       afterExecution,
     )
-    return reply.kind === 'not-leader' ? { kind: 'outcome-unknown' } : reply
+    return reply.kind === 'not-leader' || isDenial(reply) ? { kind: 'outcome-unknown' } : reply
   }
 
   #send(): void {
