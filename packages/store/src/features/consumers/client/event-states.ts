@@ -37,6 +37,8 @@ const transitions = {
 interface Entry {
   state: State
   dueMs: number
+  /** Its own time, once `dueMs` has been the end of a backoff. */
+  deadlineMs?: number | undefined
   /** Its least wait on becoming `scouting`. Without it, an outage would park events faster after their first retries. */
   restMs?: number
   /** `due` while it is to be replayed. */
@@ -211,7 +213,18 @@ export class EventStates {
     this.#uncleared.delete(offset)
     // The store keeps no deadline for a parked event.
     entry.isDated = false
+    entry.deadlineMs = undefined
     if (this.#scout === offset) this.#scout = undefined
+  }
+
+  /** Remembers the time of an event whose attempt has failed, because the end of its backoff takes that time's place. */
+  keepDeadline(offset: number, deadlineMs: number): void {
+    this.#entries.get(offset)!.deadlineMs = deadlineMs
+  }
+
+  /** Undefined unless the event has had a backoff. */
+  deadlineOf(offset: number): number | undefined {
+    return this.#entries.get(offset)?.deadlineMs
   }
 
   /** The attempt has failed, and the event is tried again at `dueMs`. */
@@ -221,7 +234,7 @@ export class EventStates {
 
   /** The attempt has not counted, or no outage may hold its retry. @param isDated - whether `dueMs` is a new deadline */
   putBack(offset: number, dueMs: number, isDated: boolean = false): void {
-    if (isDated) this.#entries.get(offset)!.isDated = true
+    if (isDated) Object.assign(this.#entries.get(offset)!, { isDated, deadlineMs: undefined })
     if (this.#scout === offset) this.#scout = undefined
     this.#move(offset, 'queued', dueMs)
   }

@@ -22,6 +22,9 @@ const fewEvents = 32
 /** More calls that begin together are a burst. */
 const fewCalls = 4
 
+/** An event that can be delivered. `dueMs` may be the end of a backoff, and `deadlineMs` is not. */
+type ReadyEvent = readonly [offset: number, dueMs: number, deadlineMs: number]
+
 /**
  * Delivers the events of a consumer with `key` or `dueAt` in one term. {@link Intake} stores each event as pending when the position passes
  * it, {@link EventStates} chooses the next, and the handler's command removes it. They keep only offsets, times and keys, so an event is read
@@ -180,8 +183,8 @@ export class Scheduler {
     const { ready, failure } = await this.#prepare(group, source, found)
     if (ready.length === 0) return
     const offsets = ready.map(([offset]) => offset)
-    // The leader's clock has whole milliseconds, and the end of a backoff does not.
-    const latestMs = Math.floor(Math.max(...ready.map(([, dueMs]) => dueMs)))
+    // Not the end of a backoff: a leader whose clock has gone back would refuse the commit, and the call would be repeated.
+    const latestMs = Math.floor(Math.max(...ready.map(([, , deadlineMs]) => deadlineMs)))
     const outcome = await attempts.deliver(this.#parts, {
       source,
       offsets,
@@ -189,20 +192,20 @@ export class Scheduler {
       isWatch: group.state === 'watching',
       isSuspect: states.isUncleared(offsets[0]!),
       failure,
-      // Without deadlines, that time is only the end of a backoff. A refusal would repeat a successful call.
       ...(spec.dueAt && latestMs > 0 && { dueMs: latestMs }),
       onReturn() {
         for (const offset of offsets) states.returned(offset)
         free()
       },
     })
-    for (const [offset, dueMs] of ready) {
+    for (const [offset, dueMs, deadlineMs] of ready) {
       const own = attempts.unhandled.get(offset)
       if (outcome === 'handled') states.finished(offset)
       else if (outcome === 'parked') states.parked(offset)
       // The events of a batch stay together.
       else if (own === undefined || own.failures === 0 || offsets.length > 1) states.putBack(offset, dueMs)
       else {
+        states.keepDeadline(offset, deadlineMs)
         // The leader's time may have gone back during the call, so a backoff can end before the deadline.
         const retryMs = Math.max(dueMs, term.nowMs + outcome)
         // A few bad events look like an outage, so a first retry is queued as a first call is, unless a probe would then be the last.
@@ -220,10 +223,10 @@ export class Scheduler {
     group: Group,
     source: 'replay' | 'pending',
     found: ReadonlyMap<number, ReadEvent>,
-  ): Promise<{ readonly ready: PendingEvent[]; readonly failure: Failure | undefined }> {
+  ): Promise<{ readonly ready: ReadyEvent[]; readonly failure: Failure | undefined }> {
     const { spec, term, attempts } = this.#parts
     const states = this.#states
-    const ready: PendingEvent[] = []
+    const ready: ReadyEvent[] = []
     const later: PendingEvent[] = []
     let failure: Failure | undefined
     for (const [offset, dueMs] of group.events) {
@@ -238,7 +241,7 @@ export class Scheduler {
         // The stored time may be from an earlier version of `dueAt`, or stand for one that has thrown.
         const ownMs = 'cause' in place || !spec.dueAt || states.isDated(offset) ? 0 : place.dueMs
         if (ownMs > term.nowMs) later.push([offset, ownMs])
-        else ready.push([offset, Math.max(dueMs, ownMs)])
+        else ready.push([offset, Math.max(dueMs, ownMs), Math.max(states.deadlineOf(offset) ?? dueMs, ownMs)])
       }
     }
     // Their failures so far were those of `dueAt`, or of an earlier deadline.
