@@ -3,6 +3,7 @@ import { isInstance } from '@quorate/base/internal'
 import { Packr } from 'msgpackr/pack'
 import { ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import { immutableDate, immutableMap, immutableSet } from '../bytes/immutable.ts'
+import { ownBuffer, rowBuffer } from '../bytes/row-buffers.ts'
 import { Marked } from '../definition/marked.ts'
 import type { Codec } from './codec.ts'
 import { isPlainObject } from './plain-value.ts'
@@ -120,9 +121,8 @@ function fromWire(wire: unknown, depth: number, use: Use): unknown {
     return Object.freeze(object)
   }
   if (!Array.isArray(wire)) throw damaged()
-  // A small copy from Node's pool would keep a whole slab alive for as long as its row.
   if (wire[0] === tag.buffer && wire[1] instanceof Uint8Array)
-    return Buffer.from(new Uint8Array(wire[1]).buffer)
+    return use === 'image' ? rowBuffer(wire[1]) : ownBuffer(wire[1])
   const items = wire.slice(1).map((item) => fromWire(item, depth + 1, use))
   switch (wire[0]) {
     case tag.array:
