@@ -152,7 +152,7 @@ export class KnownNodes {
     const { peers, clock } = this.#options
     if (peers.includes(address))
       return this.askOwn(address, message, timeoutMs).catch((error: unknown) => {
-        this.lost.add(address)
+        this.lost.add(address, error)
         throw error
       })
     const isTrusted = this.#trusted?.address === address && clock.now() < this.#trusted.untilMs

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@quorate/base'
+import { type Clock, errorCode, type Logger } from '@quorate/base'
 import type { Address } from '@quorate/transport'
 import { decodeLocated, encodeProgressQuestion } from '../../protocol/messages/leader-message.ts'
 import type { NodeConnections } from './node-connections.ts'
@@ -17,6 +17,8 @@ export interface LostPeersOptions {
 
 interface LostPeer {
   readonly place: Address
+  /** How often in a row it has failed with a timeout. */
+  readonly timeouts: number
   probeAtMs: number
   backoffMs: number
   /** Its offset at the last probe, if it was a ready node of the client's store. */
@@ -25,6 +27,8 @@ interface LostPeer {
 
 /** A retired peer never responds again, and a distant one may never catch up, so probes back off. */
 const backoff = { minMs: 100, maxMs: 10_000, factor: 1.5 }
+/** The wait for the first probe after repeated timeouts. A probe is small, so it also succeeds on a link that cannot carry the reads. */
+const afterTimeouts = { minMs: 30_000, maxMs: 600_000 }
 
 /**
  * Returns a client's reads from a learned voter to a peer that has failed. The peer must have every offset that the client has read,
@@ -41,10 +45,15 @@ export class LostPeers {
   }
 
   /** A request to this peer has failed, or the peer is behind. */
-  add(place: Address): void {
+  add(place: Address, error?: unknown): void {
     const known = this.#peers.get(place)
-    if (known === undefined || known.offset !== undefined)
-      this.#peers.set(place, { place, probeAtMs: -Infinity, backoffMs: backoff.minMs })
+    const isTimeout = errorCode(error) === 'RPC_TIMEOUT'
+    // The requests that fail before the peer has responded to a probe are one failure.
+    if (known !== undefined && known.offset === undefined && (isTimeout || known.timeouts === 0)) return
+    const timeouts = isTimeout ? (known?.timeouts ?? 0) + 1 : 0
+    const waitMs = timeouts < 2 ? 0 : Math.min(afterTimeouts.maxMs, afterTimeouts.minMs * 2 ** (timeouts - 2))
+    const probeAtMs = this.#options.clock.now() + waitMs
+    this.#peers.set(place, { place, timeouts, probeAtMs, backoffMs: backoff.minMs })
   }
 
   /** The client has moved to another store, which has other offsets. */
