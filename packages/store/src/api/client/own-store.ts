@@ -50,7 +50,10 @@ export class OwnStore {
     this.voters = []
     this.#restoredAt = restoredAt ?? 0
     onMoved()
-    logger.warn(fields, `the client's store is gone, so it now uses the new or restored store at ${address}`)
+    const message =
+      `the client's store is gone, so it now uses the new or restored store at ${address}. ` +
+      'The store was replaced, not split: after a restore or a move, nothing needs to be done'
+    logger.warn({ ...fields, isReplaced: true }, message)
   }
 
   /** Observers outlive their store, and a restore also leaves a minority of the voters behind. They still respond, but cannot elect a leader. */

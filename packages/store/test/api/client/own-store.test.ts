@@ -22,3 +22,21 @@ t.test('a client does not return to the source of a move while the target is dow
   await store.meet('n1', { storeId: 'source', leader, restoredAt: 0, hasMoved: true })
   t.equal(store.id, 'target')
 })
+
+t.test('the warning tells a replaced store from a split one', async (t) => {
+  const warnings: object[] = []
+  const logger = {
+    ...silentLogger,
+    warn: (fields: object, message: string) => void warnings.push({ ...fields, message }),
+  }
+  const responses = new Map([['n2', { storeId: 'first', leader }]])
+  const store = new OwnStore({ survey: async () => responses, onMoved() {}, logger })
+  await store.meet('n1', { storeId: 'first', leader })
+  await store.meet('n1', { storeId: 'second', leader })
+  responses.clear()
+  await store.meet('n1', { storeId: 'second', leader })
+  t.match(warnings, [
+    { code: 'STORE_CLUSTER_SPLIT', isReplaced: undefined, message: /avoids it/ },
+    { code: 'STORE_CLUSTER_SPLIT', isReplaced: true, message: /replaced, not split/ },
+  ])
+})
