@@ -40,6 +40,8 @@ export interface NodeStatusOptions extends Pick<
   readonly catchUp: CatchUp
   readonly disk: DiskGuard | undefined
   readonly meter: StoreMeter | undefined
+  /** Called with each periodic check. */
+  readonly onCheck: () => void
 }
 
 const checkIntervalMs = 1_000
@@ -98,6 +100,7 @@ export class NodeStatus {
       // A replay blocks the event loop, and holds up nothing else.
       if (this.#isOpen)
         this.#vitals.check({ delayMs, isReady: this.isReady, hasPeers: this.#members.hasPeers })
+      this.#options.onCheck()
       this.#memory?.check()
       this.#check()
     })

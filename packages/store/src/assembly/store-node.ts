@@ -223,7 +223,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
       purgedUntil: () => purgedUntil(this.#replica),
       onFailure,
     })
-    this.#status = new NodeStatus({ ...shared, ...parts, catchUp, projections: this.projections })
+    this.#status = new NodeStatus({
+      ...shared,
+      ...parts,
+      catchUp,
+      projections: this.projections,
+      onCheck: () => this.#published.expire(),
+    })
     options.problems.watch(() => [
       this.#caller.trouble,
       this.#auditor.trouble,

@@ -61,9 +61,14 @@ export class EarlierImages {
         past.writes += writes
         past.bytes += bytes
       }
-      while (isOverLimit(past, timeMs)) dropOldest(past)
     }
     this.#newest = state
+    this.expire(timeMs)
+  }
+
+  /** Drops the images that are beyond the limits at `timeMs` of the log. */
+  expire(timeMs: number): void {
+    for (const past of this.#tables) while (isOverLimit(past, timeMs)) dropOldest(past)
   }
 
   /** A state in which the table in `slot`, and no other part, is as it was at `offset`; undefined if that is no longer known. */

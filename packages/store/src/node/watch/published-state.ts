@@ -33,6 +33,8 @@ export class PublishedState<D extends Definition> {
   readonly #options: PublishedStateOptions<D>
   readonly #steps: Steps
   readonly #images: EarlierImages
+  /** When {@link expire} first saw this time of the log. */
+  #idle: { readonly logMs: number; readonly sinceMs: number } | undefined
   readonly #newestErased = (): number => this.#options.replica.history?.erasure?.newest ?? 0
 
   constructor(options: PublishedStateOptions<D>) {
@@ -62,6 +64,14 @@ export class PublishedState<D extends Definition> {
   /** A transaction with `bytes` of records has led to `state`. A step may consist of several. */
   changed(state: State, bytes: number): void {
     this.#images.add(state, bytes, this.#options.replica.folded.last.now)
+  }
+
+  /** Call it periodically. The time of an idle log stands still, so its replaced rows would stay in memory. */
+  expire(): void {
+    const { clock, replica } = this.#options
+    const logMs = replica.folded.last.now
+    if (this.#idle?.logMs !== logMs) this.#idle = { logMs, sinceMs: clock.now() }
+    this.#images.expire(logMs + clock.now() - this.#idle.sinceMs)
   }
 
   add(step: Step): void {
