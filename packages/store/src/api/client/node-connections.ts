@@ -89,12 +89,15 @@ export function watchedTransport(transport: Transport, onLost: () => void): Tran
     async connect(address, options) {
       if (!isFirst) onLost()
       isFirst = false
-      const connection = await transport.connect(address, options).catch((error: unknown) => {
+      try {
+        // A transport in plain JavaScript may return its connection without a promise.
+        const connection = await transport.connect(address, options)
+        void connection.closed.then(onLost)
+        return connection
+      } catch (error) {
         onLost()
         throw error
-      })
-      void connection.closed.then(onLost)
-      return connection
+      }
     },
   }
 }
