@@ -1,4 +1,4 @@
-import { type Clock, errorCode, limitRepeats, type Logger } from '@quorate/base'
+import { assertInvariant, type Clock, errorCode, limitRepeats, type Logger } from '@quorate/base'
 import { type Address, TransportError } from '@quorate/transport'
 import { clientClosed } from '../../client/calls/node-errors.ts'
 import {
@@ -8,6 +8,7 @@ import {
   type KnownLeader,
   maxVoters,
 } from '../../protocol/messages/leader-message.ts'
+import { AddressStates } from './address-states.ts'
 import { LostPeers } from './lost-peers.ts'
 import { MonotonicReads } from './monotonic-reads.ts'
 import type { NodeConnections } from './node-connections.ts'
@@ -52,17 +53,7 @@ export class KnownNodes {
   readonly reads: MonotonicReads
   /** Until when the client last waited for its own store, because a peer had another. */
   surveyEndMs = -Infinity
-  /** The addresses whose current connection leads to the client's store, and the checks in flight. */
-  readonly #checked = new Set<Address>()
-  readonly #checks = new Map<Address, Promise<void>>()
-  /** By address, the newest request in flight that names the store. */
-  readonly #named = new Map<Address, Promise<unknown>>()
-  /** The learned address that was checked last. */
-  #trusted: { readonly address: Address; readonly untilMs: number } | undefined
-  /** The addresses at which the client has last found another store. */
-  readonly #foreign = new Set<Address>()
-  /** The questions of `namesLeader` in flight. */
-  readonly #probes = new Map<Address, Promise<boolean>>()
+  readonly #addresses = new AddressStates()
   /** The tag of the voters that the client has learned. */
   #votersTag = 0
   #refreshAtMs = -Infinity
@@ -85,8 +76,7 @@ export class KnownNodes {
     this.store = new OwnStore({
       survey: () => this.#survey(),
       onMoved: () => {
-        this.#trusted = undefined
-        this.#checked.clear()
+        this.#addresses.onAll('outdated')
         this.reads.reset()
         this.lost.reset()
       },
@@ -96,7 +86,7 @@ export class KnownNodes {
 
   /** The connection to `address` has ended, and the next one may lead to another store. */
   disconnected(address: Address): void {
-    this.#checked.delete(address)
+    this.#addresses.on(address, 'outdated')
   }
 
   /** Sends a message, and learns the voters from the node that responds. @throws what `NodeConnections.ask` throws */
@@ -121,23 +111,25 @@ export class KnownNodes {
     timeoutMs?: number,
   ): Promise<Uint8Array> => {
     const { id } = this.store
-    const isKnown = this.#checked.has(address) || this.#checks.has(address) || this.#foreign.has(address)
-    if (id !== undefined && !isKnown) {
+    const addresses = this.#addresses
+    const check = addresses.pending(address, 'check')
+    const named = addresses.pending(address, 'named')
+    if (id !== undefined && check === undefined && addresses.stateOf(address) === 'unknown') {
       const request = this.#options.connections.askTagged(address, message, timeoutMs, id)
-      this.#named.set(address, request)
+      addresses.began(address, 'named', request)
       try {
         const response = await request
-        if (id === this.store.id && !this.#foreign.has(address)) this.#checked.add(address)
+        if (id === this.store.id) addresses.on(address, 'accepted')
         this.#refresh(address, response.votersTag)
         return response.message
       } catch (error) {
         if (errorCode(error) !== 'INCONSISTENT_CLUSTER_ID') throw error
       } finally {
-        if (this.#named.get(address) === request) this.#named.delete(address)
+        addresses.ended(address, 'named', request)
       }
-    } else if (this.#checks.has(address) && this.#named.has(address)) {
+    } else if (check !== undefined && named !== undefined) {
       // Earlier requests whose refusals are still in flight must join the check first, unless they are lost. Each reports its own error.
-      await Promise.race([this.#named.get(address), this.#checks.get(address)]).catch(() => undefined)
+      await Promise.race([named, check]).catch(() => undefined)
     }
     await this.#check(address, timeoutMs)
     return this.ask(address, message, timeoutMs)
@@ -155,19 +147,23 @@ export class KnownNodes {
         this.lost.add(address, error)
         throw error
       })
-    const isTrusted = this.#trusted?.address === address && clock.now() < this.#trusted.untilMs
+    const isTrusted = this.#addresses.isTrusted(address, clock.now())
     if (!isTrusted && (await this.leaderAt(address, checkTimeoutMs)) === undefined)
       throw new TransportError('TRANSPORT_UNREACHABLE', 'the node knows no leader of this quorum')
     const response = await this.askOwn(address, message, timeoutMs)
-    this.#trusted = { address, untilMs: clock.now() + trustMs }
+    this.#addresses.trust(address, clock.now() + trustMs)
     return response
   }
 
   /** Whether the node names a leader of the client's store. Callers share a question, which never moves the client to another store. */
   readonly namesLeader = (address: Address): Promise<boolean> => {
-    const probe =
-      this.#probes.get(address) ?? this.#probe(address).finally(() => this.#probes.delete(address))
-    this.#probes.set(address, probe)
+    const addresses = this.#addresses
+    const pending = addresses.pending(address, 'probe')
+    if (pending !== undefined) return pending
+    const probe: Promise<boolean> = this.#probe(address).finally(() =>
+      addresses.ended(address, 'probe', probe),
+    )
+    addresses.began(address, 'probe', probe)
     return probe
   }
 
@@ -199,33 +195,34 @@ export class KnownNodes {
     if (isOwn && storeId !== undefined && leader?.voters !== undefined) this.#learn(leader.voters)
     this.#refreshAtMs = clock.now() + (leader && !leader.voters ? unlistedRefreshMs : refreshMs)
     if (!isOwn) {
-      this.#foreign.add(address)
-      return void this.#checked.delete(address)
+      this.#addresses.on(address, 'differed')
+      return undefined
     }
-    this.#foreign.delete(address)
     // A node that has yet to join a quorum is asked again. One that cannot name its store is not.
-    if (storeId !== undefined || restoredAt === undefined) this.#checked.add(address)
+    this.#addresses.on(address, storeId !== undefined || restoredAt === undefined ? 'identified' : 'unjoined')
     // The first commands of a client need not name the store that it has just found.
-    if (isFirst && leader !== undefined) this.#checked.add(leader.address)
+    if (isFirst && leader !== undefined) this.#addresses.on(leader.address, 'identified')
     return located
   }
 
   /** Requests share a check, so that they keep their order. It repeats its question, because a frame may be lost. */
   #check(address: Address, timeoutMs: number | undefined): Promise<void> | undefined {
-    if (this.#checks.has(address) || this.store.id === undefined || this.#checked.has(address))
-      return this.#checks.get(address)
+    const addresses = this.#addresses
+    const pending = addresses.pending(address, 'check')
+    if (pending !== undefined || this.store.id === undefined || addresses.stateOf(address) === 'own')
+      return pending
     const { promise, resolve, reject } = Promise.withResolvers<Located | undefined>()
     const attempt = (): void => void this.#locate(address, timeoutMs).then(resolve, reject)
     const cancel = repeat(this.#options.clock, checkTimeoutMs, checkTimeoutMs, attempt)
-    const check = promise
+    const check: Promise<void> = promise
       .then((located) => {
         if (!located) throw new TransportError('TRANSPORT_UNREACHABLE', 'the node belongs to another store')
       })
       .finally(() => {
         cancel()
-        this.#checks.delete(address)
+        addresses.ended(address, 'check', check)
       })
-    this.#checks.set(address, check)
+    addresses.began(address, 'check', check)
     attempt()
     return check
   }
@@ -267,8 +264,9 @@ export class KnownNodes {
     const learned = [...known].filter((address) => !peers.includes(address))
     for (const address of learned.splice(maxVoters)) {
       connections.forget(address)
-      this.#foreign.delete(address)
+      this.#addresses.on(address, 'forgotten')
     }
     this.places.push(...learned)
+    assertInvariant(this.places.length <= peers.length + maxVoters, 'a client remembers few voters')
   }
 }
