@@ -4,6 +4,7 @@ import { exchange, removeVoter, requestFromLeader } from '../../backends/members
 import type { Members } from '../../protocol/members.ts'
 import type { Member } from '../../protocol/quorum-view.ts'
 import type { MembersReply, MembersRequest } from '../../protocol/messages/members-message.ts'
+import type { LeaderRoute } from './leader-route.ts'
 
 /** How a client reaches the leader about members. */
 export interface ClientMembersOptions {
@@ -12,12 +13,7 @@ export interface ClientMembersOptions {
   readonly timeoutMs: number
   /** Aborts when the client is closed. Pending calls reject with its reason. */
   readonly signal: AbortSignal
-  /** Where the leader is, if one is known. */
-  readonly leaderAddress: () => Address | undefined
-  /** Looks for the current leader. */
-  readonly search: () => void
-  /** Keeps a search from ending while `request` is pending. */
-  readonly whileWaiting: (request: Promise<unknown>) => Promise<unknown>
+  readonly leader: Pick<LeaderRoute, 'address' | 'search' | 'whileWaiting'>
   /** @throws if no response arrived */
   readonly send: (address: Address, request: Uint8Array) => Promise<Uint8Array>
 }
@@ -27,17 +23,17 @@ export type ClientMembers = Omit<Members, 'join' | 'view'>
 
 /** Sends membership requests from a client to the leader. */
 export function clientMembers(options: ClientMembersOptions): ClientMembers {
-  const { leaderAddress, search, send } = options
+  const { leader, send } = options
   const ask = async (request: MembersRequest): Promise<MembersReply> => {
     options.signal.throwIfAborted()
-    const address = leaderAddress()
+    const { address } = leader
     const reply: MembersReply =
       address === undefined ? { elsewhere: true } : await exchange(request, (bytes) => send(address, bytes))
-    if ('elsewhere' in reply) search()
+    if ('elsewhere' in reply) leader.search()
     return reply
   }
   const asked = (request: MembersRequest): Promise<unknown> =>
-    options.whileWaiting(requestFromLeader({ ...options, ask }, request))
+    leader.whileWaiting(requestFromLeader({ ...options, ask }, request))
   return {
     list: async () => (await asked({ do: 'list' })) as readonly Member[],
     add: async (id, address) => void (await asked({ do: 'add', id, address })),

@@ -1,0 +1,54 @@
+import type { Address } from '@quorate/transport'
+import type { Caller } from '../../client/calls/caller.ts'
+import type { Ask } from '../../client/events/remote-pages.ts'
+import { Transfer, type TransferOptions } from '../../client/events/transfer.ts'
+import { StoreError } from '../../errors.ts'
+import { remoteSurvey, type Survey } from '../../features/consumers/consumer-reads.ts'
+import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
+import { decodeView, encodeViewQuestion } from '../../protocol/messages/view-message.ts'
+import { errorOf } from '../../protocol/reply.ts'
+import type { KnownNodes } from './known-nodes.ts'
+import { statusOf } from './status-of.ts'
+import { SteadyNode } from './steady-node.ts'
+import type { StoreClient } from './store-client.ts'
+
+/** What a client asks of any one node, without a leader. */
+export interface ClientReads extends Pick<StoreClient<any>, 'status' | 'view'> {
+  /** Runs read-only commands. */
+  readonly reader: Pick<Caller, 'call'>
+  readonly survey: Survey
+}
+
+/** These requests stay with the same node, as far as it is one of `peers`. */
+export function clientReads(
+  nodes: KnownNodes,
+  peers: readonly Address[],
+  pacing: Omit<TransferOptions, 'ask'>,
+): ClientReads {
+  const steady = new SteadyNode(nodes.places, nodes.askPlace, nodes.lost.preferredTo)
+  const surveys = new Transfer({ ...pacing, ask: (message, timeoutMs) => steady.ask(message, timeoutMs) })
+  const peer = new SteadyNode(peers, nodes.ask)
+  const nodeAt = (address?: Address): SteadyNode<Address> =>
+    address === undefined ? peer.beside(steady) : new SteadyNode([address], nodes.ask)
+  return {
+    reader: readerOn((message) => nodes.reads.read(steady, message)),
+    survey: remoteSurvey(readerOn(surveys.once).call),
+    view: async (address) => decodeView(await nodeAt(address).ask(encodeViewQuestion())),
+    status: (address) => statusOf(nodeAt(address)),
+  }
+}
+
+function readerOn(ask: Ask): ClientReads['reader'] {
+  return {
+    async call(command, input, take, options) {
+      if (options !== undefined)
+        throw new StoreError(
+          'STORE_INPUT_INVALID',
+          `${command}: a read takes no options; call it with \`execute\``,
+        )
+      const reply = decodeRead(await ask(encodeRead({ command, input })))
+      if (reply.kind === 'failed') throw errorOf(command, reply)
+      return take(reply.answer)
+    },
+  }
+}

@@ -1,0 +1,170 @@
+import type { Clock, Random } from '@quorate/base'
+import { type Address, TransportError } from '@quorate/transport'
+import { Caller, type Explanation } from '../../client/calls/caller.ts'
+import { Forwarder } from '../../client/calls/forwarder.ts'
+import { overdueMs, overdueStepMs, Resends } from '../../client/calls/resends.ts'
+import type { StoreError } from '../../errors.ts'
+import type { KnownLeader } from '../../protocol/messages/leader-message.ts'
+import { Answer, type CommandRequest, type Recipient } from '../../protocol/reply.ts'
+import type { KnownNodes } from './known-nodes.ts'
+import { LeaderFinder } from './leader-finder.ts'
+import { repeat } from './repeat.ts'
+
+/** Dependencies of a {@link LeaderRoute}. */
+export interface LeaderRouteOptions {
+  readonly nodes: KnownNodes
+  readonly clock: Clock
+  readonly random: Random
+  /** Milliseconds until a command without a result fails. */
+  readonly timeoutMs: number
+  readonly maxFrameBytes: number | undefined
+}
+
+/** Carries a client's commands to the leader. It searches for one only while a call needs it. */
+export class LeaderRoute {
+  readonly #options: LeaderRouteOptions
+  readonly #resends: Resends
+  readonly #finder: LeaderFinder<Address>
+  readonly #forwarder: Forwarder
+  readonly #caller: Caller
+  #leader: KnownLeader | undefined
+  /** The last failure of a request, until its node or the leader responds. */
+  #failure: { readonly address: Address; readonly error: Error } | undefined
+  /** The requests that wait for the leader, beside commands. */
+  #waiting = 0
+
+  constructor(options: LeaderRouteOptions) {
+    const { nodes, clock, random, timeoutMs, maxFrameBytes } = options
+    this.#options = options
+    this.#resends = new Resends(clock)
+    this.#finder = new LeaderFinder({
+      places: nodes.places,
+      clock,
+      isNeeded: () => !this.#caller.isIdle || this.#waiting > 0,
+      isUnlisted: (address) => nodes.store.voters.length > 0 && !nodes.store.voters.includes(address),
+      ask: (address) => this.#noted(address, nodes.leaderAt(address)),
+      onFound: (...found) => this.#found(...found),
+    })
+    this.#forwarder = new Forwarder((id, request) => this.#ask(id, request), undefined, maxFrameBytes)
+    this.#caller = new Caller({
+      clock,
+      random,
+      timeoutMs,
+      offset: () => 0,
+      send: (...attempt) => this.#send(...attempt),
+      resends: this.#resends,
+      explain: () => this.#explanation,
+      pausedUntilMs: () => nodes.surveyEndMs,
+    })
+  }
+
+  /** Where the leader is, if one is known. */
+  get address(): Address | undefined {
+    return this.#leader?.address
+  }
+
+  /** See `Caller.call`. */
+  readonly call: Caller['call'] = (...request) => {
+    const result = this.#caller.call(...request)
+    if (this.#leader === undefined) this.search()
+    return result
+  }
+
+  /** Looks for the current leader. */
+  search(): void {
+    this.#finder.search()
+  }
+
+  /** Keeps a search from ending while `request` is pending. */
+  whileWaiting<Result>(request: Promise<Result>): Promise<Result> {
+    this.#waiting += 1
+    return request.finally(() => (this.#waiting -= 1))
+  }
+
+  close(why: StoreError): void {
+    this.#finder.close()
+    this.#caller.close(why)
+  }
+
+  get #explanation(): Explanation | undefined {
+    const failure = this.#failure
+    const facts = [
+      this.#leader && `the leader is at ${this.#leader.address}`,
+      failure && `last failure, at ${failure.address}: ${failure.error.message}`,
+    ].filter((fact) => fact !== undefined)
+    return facts.length === 0 ? undefined : { text: facts.join('; '), cause: failure?.error }
+  }
+
+  #found(found: KnownLeader, isLate: boolean, showsLoss: boolean, askedMs: number): void {
+    const leader = this.#leader
+    // Each client listener names its own address. Every call moves there, or new calls would overtake those in flight.
+    if (
+      found.term !== leader?.term ||
+      found.leaderId !== leader.leaderId ||
+      found.address !== leader.address
+    ) {
+      this.#leader = found
+      return this.#caller.leadership({ ...found, isOwn: false })
+    }
+    if (showsLoss) this.#resends.lost()
+    // After a late response the link is slow, and sending the calls again would make it slower.
+    if (!isLate) this.#caller.resendOverdue(askedMs)
+    if (this.#caller.isRefused) this.search()
+  }
+
+  /** Until a node names a leader again, nothing is sent, so that a call that times out was certainly not executed. */
+  #lose(addressed: KnownLeader | undefined, term: number): void {
+    if (this.#leader === addressed) {
+      this.#leader = undefined
+      this.#caller.leadership({ term, leaderId: undefined, isOwn: false })
+    }
+    this.search()
+  }
+
+  #send(leaderId: number, request: CommandRequest, recipient: Recipient): void {
+    const addressed = this.#leader
+    this.#forwarder.forward(leaderId, request, {
+      resolve: (reply) => {
+        this.#failure = undefined
+        // A peer may be the target of the move.
+        const hasMoved = reply.kind === 'failed' && reply.code === 'STORE_MOVED'
+        if (reply.kind === 'not-leader' || hasMoved) this.search()
+        else if (reply.kind === 'outcome-unknown') this.#lose(addressed, request.term)
+        // A client has no image that must catch up before the result is returned.
+        recipient.resolve(reply.kind === 'answered' ? new Answer(reply.answer, 0, reply.times) : reply)
+      },
+      reject: (error) => {
+        this.#lose(addressed, request.term)
+        recipient.reject(error)
+      },
+    })
+  }
+
+  async #ask(leaderId: number, bundle: Uint8Array): Promise<Uint8Array> {
+    const { nodes, clock } = this.#options
+    const addressed = this.#leader
+    if (addressed?.leaderId !== leaderId)
+      throw new TransportError('TRANSPORT_UNREACHABLE', `the address of node ${leaderId} is unknown`)
+    // A silent leader may have been replaced.
+    const cancel = repeat(clock, overdueMs, overdueStepMs, () => {
+      // Calls that have moved to another leader have new timers.
+      if (this.#leader === addressed) this.search()
+    })
+    try {
+      return await this.#noted(addressed.address, nodes.askOwn(addressed.address, bundle))
+    } finally {
+      cancel()
+    }
+  }
+
+  async #noted<Response>(address: Address, request: Promise<Response>): Promise<Response> {
+    try {
+      const response = await request
+      if (this.#failure?.address === address) this.#failure = undefined
+      return response
+    } catch (error) {
+      this.#failure = { address, error: error as Error }
+      throw error
+    }
+  }
+}
