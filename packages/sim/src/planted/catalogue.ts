@@ -1,5 +1,6 @@
 import { archiveBugs } from './bugs/archive.ts'
 import { brokerBugs } from './bugs/brokers.ts'
+import { clientBugs } from './bugs/clients.ts'
 import { coordinationBugs } from './bugs/coordination.ts'
 import { copyBugs } from './bugs/copies.ts'
 import { electionBugs } from './bugs/elections.ts'
@@ -44,6 +45,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...progressBugs,
   ...statusBugs,
   ...coordinationBugs,
+  ...clientBugs,
   ...fleetBugs,
   ...brokerBugs,
   ...recordBugs,

@@ -1,0 +1,42 @@
+import type { Edit, PlantedBug } from '../planted-bug.ts'
+
+function bug(name: string, ...edits: Edit[]): PlantedBug {
+  return { name: `client: ${name}`, package: 'store', application: 'client', edits }
+}
+
+/** Bugs in what a client is told. Release 0.8 had all of them. */
+export const clientBugs: readonly PlantedBug[] = [
+  bug('reads from a node that is loading', {
+    file: 'assembly/request-handler.ts',
+    find: 'if (!loading.isOpen) {',
+    replace: 'if (false) {',
+  }),
+  bug('stays with an isolated node', {
+    file: 'features/changes/client/watch-opening.ts',
+    find: 'if (candidates.length === 0) return',
+    replace: 'return',
+  }),
+  bug('connects again after it is closed', {
+    file: 'api/client/node-connections.ts',
+    find: 'if (this.isClosed) throw clientClosed()',
+    replace: '',
+  }),
+  bug('keeps searching while it is idle', {
+    file: 'api/client/leader-finder.ts',
+    find: '&& !isNeeded()',
+    replace: '&& false',
+  }),
+  bug(
+    'is denied a command that has committed',
+    {
+      file: 'protocol/reply.ts',
+      find: "return reply.kind === 'failed' && reply.code === 'STORE_NOT_AUTHORIZED'",
+      replace: 'return false',
+    },
+    {
+      file: 'assembly/request-handler.ts',
+      find: 'this.#unlessCommitted(request, refusal)',
+      replace: 'refusal',
+    },
+  ),
+]
