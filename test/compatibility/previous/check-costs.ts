@@ -1,6 +1,6 @@
 /**
  * `pnpm check:previous --costs [--release COMMIT] [--seed N] [--settings N] [--jobs N] [--verbose] [PROGRAM...]`: runs the programs of
- * the table of costs on a release and on this checkout.
+ * the table of costs on a release and on this checkout. The program `memory` compares what rows keep in memory.
  */
 import { cpSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
@@ -10,6 +10,7 @@ import { type ExpectedCost, failuresOf, regressionsOf } from '../../costs/compar
 import { type Run, tableSettings } from '../../costs/costs.ts'
 import { drawSettings } from '../../costs/draw-settings.ts'
 import { measure, programs } from '../../costs/measure.ts'
+import { measureMemory, memoryRegressionsOf } from '../../costs/memory/compare.ts'
 import { heading, rowOf } from '../../costs/table.ts'
 import { extract, lastRelease, linkDependencies } from './checkout.ts'
 import { head, integerOf, refuse, scratch, stop } from './command.ts'
@@ -29,12 +30,13 @@ const release = values.release ?? lastRelease(head)
 const seed = integerOf('--seed', values.seed ?? 1, 0)
 const drawn = integerOf('--settings', values.settings ?? 16, 0)
 const jobs = integerOf('--jobs', values.jobs ?? availableParallelism(), 1)
+const names = [...programs, 'memory']
 for (const prefix of positionals)
-  if (!programs.some((name) => name.startsWith(prefix)))
-    refuse(`no program begins with ${prefix}; there are ${programs.join(', ')}`)
-const selected = programs.filter(
-  (name) => positionals.length === 0 || positionals.some((prefix) => name.startsWith(prefix)),
-)
+  if (!names.some((name) => name.startsWith(prefix)))
+    refuse(`no program begins with ${prefix}; there are ${names.join(', ')}`)
+const isSelected = (name: string): boolean =>
+  positionals.length === 0 || positionals.some((prefix) => name.startsWith(prefix))
+const selected = programs.filter(isSelected)
 const cases = selected.flatMap((program) =>
   [...tableSettings, ...drawSettings(program, seed, drawn)]
     .toSorted((a, b) => a.roundTripMs - b.roundTripMs)
@@ -54,8 +56,9 @@ for (const program of selected) {
   const isOwn = (run: Run): boolean => run.program === program
   report(program, releaseRuns.filter(isOwn), headRuns.filter(isOwn))
 }
+if (isSelected('memory')) await compareMemory()
 console.log(
-  `\nCompared ${totals.compared} of ${cases.length} runs with ${release}. Regressions: ${totals.regressions}.`,
+  `\nCompared ${totals.compared} of ${cases.length + Number(isSelected('memory'))} runs with ${release}. Regressions: ${totals.regressions}.`,
 )
 process.exitCode = totals.regressions > 0 || totals.compared === 0 ? 1 : 0
 
@@ -80,6 +83,25 @@ async function measureBoth(): Promise<[Run[], Run[]]> {
   const ofHead = jobs === 1 ? ofRelease.then(() => measure(cases, options)) : measure(cases, options)
   await Promise.allSettled([ofRelease, ofHead])
   return Promise.all([ofRelease, ofHead])
+}
+
+async function compareMemory(): Promise<void> {
+  const after = await measureMemory(stop.signal)
+  const before = await measureMemory(stop.signal, directory).catch((error: Error) => {
+    stop.signal.throwIfAborted()
+    console.log(`skip memory\n  skipped because ${release} fails: ${error.message}`)
+  })
+  if (before === undefined) return
+  const regressions = memoryRegressionsOf(before, after)
+  totals.compared += 1
+  totals.regressions += regressions.length
+  console.log(`${regressions.length > 0 ? 'FAIL' : 'ok  '} memory`)
+  for (const regression of regressions) console.log(`  ${regression}`)
+  if (values.verbose !== true) return
+  for (const [name, { heap, buffers }] of Object.entries(before))
+    console.log(
+      `${name}: heap ${heap} -> ${after[name]!.heap}, buffers ${buffers} -> ${after[name]!.buffers}`,
+    )
 }
 
 function report(program: string, before: readonly Run[], after: readonly Run[]): void {
