@@ -8,8 +8,10 @@ import { earlierTurns, endTurn, forgetTurns } from '../topics/in-turns.ts'
 import { eachPartition, topicList } from './each-partition.ts'
 import { changePartition } from './change-partition.ts'
 import { beforeAll, type PartitionSlice } from '../../state/packed/partition-rows.ts'
+import { OfflineDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 import { type RulesByTopic, rulesByTopic, type TopicRules } from './rules.ts'
+import { hasOnlyUnfinishedCopies } from './unfinished-copies.ts'
 
 /** `preferred` elects the first replica. `unclean` elects any live replica of a leaderless partition. */
 const election = z.enum(['preferred', 'unclean'])
@@ -111,8 +113,27 @@ function elect(
   const [preferred] = replicas
   if (election === 'preferred' ? leader === preferred : leader !== -1)
     return failure('ELECTION_NOT_NEEDED', `broker ${leader} is already the leader`)
+  if (election === 'unclean' && acceptHeldCopies(tx, partition, rules)) return undefined
   if (changePartition(tx, partition, { election }, rules)) return undefined
   return election === 'preferred'
     ? failure('PREFERRED_LEADER_NOT_AVAILABLE', `broker ${preferred} cannot lead now`)
     : failure('ELIGIBLE_LEADERS_NOT_AVAILABLE', `none of [${replicas.join(', ')}] can lead now`)
+}
+
+/**
+ * Only `reportLogEnds` can elect a held replica, because the new leader epoch must exceed those in the logs. It compares unfinished
+ * copies once they no longer count as being added.
+ *
+ * @returns whether the partition is held, and waited for this
+ */
+function acceptHeldCopies(tx: Cluster, partition: Partition, rules: TopicRules): boolean {
+  const { topicId, partitionId, directories, addingReplicas } = partition
+  if (!directories.includes(OfflineDirectory.held) || !hasOnlyUnfinishedCopies(partition, rules)) return false
+  if (!addingReplicas.some((id) => rules.canLead(id))) return false
+  tx.PartitionChange({
+    topicId,
+    partitionId,
+    addingReplicas: addingReplicas.filter((id) => !rules.isRegistered(id)),
+  })
+  return true
 }

@@ -3,7 +3,8 @@ import type { ClusterView } from '../../state/cluster.ts'
 import { completeReplicas, doubtedReplicas, isInDoubt, lacksCompleteReplica } from '../../state/comparison.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
-import { isCompared } from './partition-change.ts'
+import { isCompared, type PartitionRules } from './partition-change.ts'
+import { areUnfinished, hasOnlyUnfinishedCopies } from './unfinished-copies.ts'
 import { rulesByTopic } from './rules.ts'
 
 /** Why a partition has no leader. */
@@ -18,6 +19,7 @@ export interface Waiting {
 export function comparedReplicas(view: ClusterView, partition: Partition): number[] {
   const { topicId, replicas, lastKnownElr } = partition
   const rules = rulesByTopic(view)(topicId)
+  if (hasOnlyUnfinishedCopies(partition, rules)) return []
   const registered = replicas.filter(rules.isRegistered)
   if (lacksCompleteReplica(partition) && isCompared(replicas, lastKnownElr[0]!, rules)) return registered
   const doubted = doubtedReplicas(partition)
@@ -34,19 +36,30 @@ export function comparedReplicas(view: ClusterView, partition: Partition): numbe
  * @internal
  */
 export function waitingOf(view: ClusterView, partition: Partition): Waiting {
-  const isRegistered = (id: number): boolean => view.brokers.get(id) !== undefined
+  const rules = rulesByTopic(view)(partition.topicId)
+  const { isRegistered } = rules
+  if (hasOnlyUnfinishedCopies(partition, rules)) {
+    const originals = partition.replicas.filter((id) => !partition.addingReplicas.includes(id))
+    const start = `start ${originals.length === 1 ? 'it' : 'one of them'}, which registers it again`
+    return waitFor(
+      originals,
+      `, because the registered brokers have only unfinished copies; ${start}, or ${electUncleanly}`,
+    )
+  }
   const compared = comparedReplicas(view, partition)
-  if (compared.length > 0) return comparing(view, partition, compared)
+  if (compared.length > 0) return comparing(view, partition, compared, rules)
   const complete = completeReplicas(partition).filter((id) => isRegistered(id) && !isInDoubt(partition, id))
   if (partition.replicas.length === 1) {
     const { replicas } = partition
     const remedy = isDamaged(partition, replicas[0]!) ? salvage : 'start it'
     return waitFor(replicas, `, which has the only replica; ${remedy}`)
   }
-  if (complete.length > 0)
+  if (complete.length > 0) {
+    const otherwise = giveUp(complete, partition, rules)
     return complete.length === 1
-      ? waitFor(complete, `, which has every committed record; start it, or ${giveUp(complete)}`)
-      : waitFor(complete, `, which have every committed record; start one of them, or ${giveUp(complete)}`)
+      ? waitFor(complete, `, which has every committed record; start it, or ${otherwise}`)
+      : waitFor(complete, `, which have every committed record; start one of them, or ${otherwise}`)
+  }
   const last = partition.lastKnownElr.filter((id) => isRegistered(id) && partition.replicas.includes(id))
   // An eligible replica on an unregistered broker keeps the last leader from being elected.
   return last.length > 0 && completeReplicas(partition).length === 0
@@ -55,10 +68,15 @@ export function waitingOf(view: ClusterView, partition: Partition): Waiting {
 }
 
 const salvage = 'stop it, run quorate salvage and start it'
-const electUncleanly =
-  'start a broker with a replica and run quorate elect-leaders --election-type unclean --topic TOPIC, which can lose records'
+const uncleanElection = 'quorate elect-leaders --election-type unclean --topic TOPIC'
+const electUncleanly = `start a broker with a replica and run ${uncleanElection}, which can lose records`
 
-function comparing(view: ClusterView, partition: Partition, compared: readonly number[]): Waiting {
+function comparing(
+  view: ClusterView,
+  partition: Partition,
+  compared: readonly number[],
+  rules: PartitionRules,
+): Waiting {
   const isHeld = partition.directories.includes(OfflineDirectory.held)
   const damaged = isHeld ? [] : compared.filter((id) => isDamaged(partition, id))
   const away = compared.filter((id) => !isActive(view, id) && !damaged.includes(id))
@@ -69,16 +87,21 @@ function comparing(view: ClusterView, partition: Partition, compared: readonly n
     ...(away.length > 0 ? [`start ${named(away)}`] : []),
     ...damaged.map((id) => `broker ${id} has a damaged replica: ${salvage}`),
   ]
-  return waitFor(brokers, `, to compare the logs; ${steps.join('; ')}; or ${giveUp(brokers)}`)
+  return waitFor(
+    brokers,
+    `, to compare the logs; ${steps.join('; ')}; or ${giveUp(brokers, partition, rules)}`,
+  )
 }
 
 function waitFor(brokers: readonly number[], rest: string): Waiting {
   return { brokers, message: `waiting for ${named(brokers)}${rest}` }
 }
 
-function giveUp(ids: readonly number[]): string {
+function giveUp(ids: readonly number[], partition: Partition, rules: PartitionRules): string {
+  const others = partition.replicas.filter((id) => rules.isRegistered(id) && !ids.includes(id))
+  const election = areUnfinished(others, partition, rules) ? `, and then ${uncleanElection},` : ''
   const commands = ids.map((id) => `quorate brokers unregister ${id}`).join(' and ')
-  return `run ${commands} to give up the records that no other broker has`
+  return `run ${commands}${election} to give up the records that no other broker has`
 }
 
 function named(ids: readonly number[]): string {
