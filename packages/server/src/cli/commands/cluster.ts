@@ -25,9 +25,13 @@ export function addClusterCommands(program: Command, terminal: Terminal): void {
     .description('unregister a permanently removed broker; its replicas stay assigned to it')
     .argument('<id>', 'broker ID', id)
     .action(
-      requestAction(terminal, (client, broker: number) => unregisterBroker(client, broker), {
-        view: ({ brokerId }) => `unregistered broker ${brokerId}`,
-      }),
+      requestAction(
+        terminal,
+        (client, broker: number) => unregisterBroker(client, broker, (warning) => terminal.warn?.(warning)),
+        {
+          view: ({ brokerId }) => `unregistered broker ${brokerId}`,
+        },
+      ),
     )
   addQuorumCommands(
     program
