@@ -6,7 +6,7 @@ import type { Partition } from '../../src/state/partition.ts'
 import { assertInvariants } from './invariants.ts'
 import type { KafkaAnswer, Line } from './kafka.ts'
 import { assertAnswered, assertEligible, assertFencedOnce } from './kafka-fault.ts'
-import { isBlocked } from './known-differences.ts'
+import { abandonedBy, isBlocked } from './known-differences.ts'
 import { Names } from './names.ts'
 import { askOurs, operations } from './operations/index.ts'
 import { OurController } from './our-controller.ts'
@@ -72,7 +72,7 @@ export class Comparison {
     const isComparable = this.#sameChanges(answer, () => {
       this.#answer = askOurs(this.#ours, { ...line, request: this.#names.ours(request) })
     })
-    if (!isComparable) return [`${op} DIFFERENCE a reassignment completes earlier`]
+    if (!isComparable) return [`${op} DIFFERENCE a reassignment removes a replica earlier`]
     const theirs = this.#names.ours(answer.response)
     // A topic that is deleted by id is answered with its name, so it cannot be matched here.
     if (op !== 'deleteTopics') assertRequestOrder(request, this.#answer)
@@ -109,7 +109,7 @@ export class Comparison {
       return topic && partitions.get([topic.topicId, partitionId])?.replicas
     }
     run()
-    const hasUndone = this.#undoCompletions()
+    const hasUndone = this.#undoRemovals(engine.imageOf(theirsBefore))
     const ours = engine.imageOf(this.#ours.state)
     const theirChanges = engine.changes(theirsBefore, this.#theirs)
     const ourChanges = engine.changes(oursBefore, this.#ours.state)
@@ -137,19 +137,31 @@ export class Comparison {
     return !hasUndone
   }
 
-  /** Continues with Kafka's partitions where only ours has completed a reassignment. @returns whether there were any */
-  #undoCompletions(): boolean {
+  /** Continues with Kafka's partitions where only ours has completed a reassignment or dropped a replica. @returns whether there were any */
+  #undoRemovals(before: Image<Controller>): boolean {
     const { engine, image } = this.#ours
-    const records = Array.from(this.image.partitions)
-      .filter(isBlocked)
-      .flatMap((theirs) => {
-        const set = this.#names.ours(theirs) as Partition
-        const own = image.partitions.get([set.topicId, set.partitionId])!
-        if (isDeepStrictEqual(own, set)) return []
-        const target = set.replicas.filter((id) => !set.removingReplicas.includes(id))
-        assert.deepEqual([own.replicas, own.addingReplicas, own.removingReplicas], [target, [], []])
-        return [{ type: 'partitions', set } as const]
-      })
+    const records = Array.from(this.image.partitions).flatMap((theirs) => {
+      const abandoned = abandonedBy(before.partitions.get([theirs.topicId, theirs.partitionId]), theirs)
+      if (!isBlocked(theirs) && abandoned.length === 0) return []
+      const set = this.#names.ours(theirs) as Partition
+      const own = image.partitions.get([set.topicId, set.partitionId])!
+      if (isDeepStrictEqual(own, set)) return []
+      const target = set.replicas.filter((id) => !set.removingReplicas.includes(id))
+      const kept = (ids: readonly number[]): number[] =>
+        ids.filter((id) => !abandoned.includes(id) || own.replicas.includes(id))
+      const isComplete = own.addingReplicas.length + own.removingReplicas.length === 0
+      assert(
+        !isComplete || set.addingReplicas.every((id) => own.isr.includes(id)),
+        'added replicas are in sync',
+      )
+      assert.deepEqual(
+        [own.replicas, own.addingReplicas, own.removingReplicas],
+        isComplete || isBlocked(theirs)
+          ? [target, [], []]
+          : [kept(set.replicas), set.addingReplicas, kept(set.removingReplicas)],
+      )
+      return [{ type: 'partitions', set } as const]
+    })
     if (records.length > 0)
       this.#ours.state = engine.fold(this.#ours.state, engine.encodeRecords(records), { now: 0 })
     return records.length > 0

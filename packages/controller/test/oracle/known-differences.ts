@@ -20,3 +20,11 @@ export function isBlocked({ isr, addingReplicas, removingReplicas }: Partition):
   const keepsIsrSize = leaving <= addingReplicas.length && leaving < isr.length
   return isMoving && keepsIsrSize && addingReplicas.every((id) => isr.includes(id))
 }
+
+/** The replicas that a reassignment was adding, and that Kafka now only removes. We drop them at once, unless they are needed. */
+export function abandonedBy(before: Partition | undefined, after: Partition): number[] {
+  const wasAbandoned = (id: number): boolean => before!.removingReplicas.includes(id)
+  return (before?.addingReplicas ?? []).filter(
+    (id) => after.removingReplicas.includes(id) && !wasAbandoned(id),
+  )
+}

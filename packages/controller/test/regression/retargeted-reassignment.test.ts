@@ -1,0 +1,66 @@
+// A replica that a first reassignment was adding, and a second one no longer wanted, stayed after a cancellation.
+import t from 'tap'
+import { TestCluster } from '../plane/cluster.ts'
+
+function moving(originals: readonly number[], target: readonly number[], minInsyncReplicas = 1) {
+  const cluster = new TestCluster({ brokers: [1, 2, 3, 4, 5], haveStorage: true })
+  cluster.create('a', [originals], [{ name: 'min.insync.replicas', value: String(minInsyncReplicas) }])
+  cluster.reassign('a', 0, target)
+  const lists = () => {
+    const { replicas, addingReplicas, removingReplicas } = cluster.partition('a')
+    return [replicas.toSorted((a, b) => a - b), addingReplicas, removingReplicas].map(String)
+  }
+  return { cluster, lists }
+}
+
+for (const [what, first, isr] of [
+  ['is still copying', [1, 2, 4], [1, 2, 3]],
+  ['is one of two', [1, 4, 5], [1, 2, 3]],
+  ['is in sync', [1, 4, 5], [1, 2, 3, 4]],
+] as const)
+  t.test(`a cancellation restores the original replicas if the abandoned one ${what}`, async (t) => {
+    const { cluster, lists } = moving([1, 2, 3], first, 2)
+    cluster.sync('a', 0, isr)
+    cluster.reassign('a', 0, [1, 2, 5])
+    t.same(lists(), ['1,2,3,5', '5', '3'])
+    cluster.reassign('a', 0, null)
+    t.same(lists(), ['1,2,3', '', ''])
+    t.same(cluster.partition('a').isr, [1, 2, 3])
+  })
+
+t.test('an abandoned copy is dropped while the complete replica is stopped', async (t) => {
+  const { cluster, lists } = moving([1], [4])
+  cluster.beat(1, { wantFence: true })
+  cluster.reassign('a', 0, [5])
+  t.same(lists(), ['1,5', '5', '1'])
+})
+
+t.test('an abandoned replica that the minimum ISR needs stays, and does not block the move', async (t) => {
+  const { cluster, lists } = moving([1], [4, 5], 2)
+  cluster.sync('a', 0, [1, 4])
+  cluster.reassign('a', 0, [3, 5])
+  // A controller of 0.8 waits for every replica that is listed as added.
+  t.same(lists(), ['1,3,4,5', '3,5', '1,4'])
+  cluster.beat(4, { wantFence: true })
+  cluster.sync('a', 0, [1, 3, 5])
+  t.same(lists(), ['3,5', '', ''])
+})
+
+t.test('an abandoned copy stays while the logs are compared', async (t) => {
+  const { cluster, lists } = moving([1], [4])
+  cluster.register(1, { hasLockedLogDirs: true })
+  cluster.reassign('a', 0, [5])
+  t.same(lists(), ['1,4,5', '5', '1,4'])
+})
+
+t.test('the only registered copy is neither dropped nor made an original replica', async (t) => {
+  const { cluster, lists } = moving([1], [4])
+  cluster.run('unregisterBroker', { brokerId: 1 })
+  t.match(cluster.reassign('a', 0, [5]), {
+    topics: [{ partitions: [{ error: 'INVALID_REPLICA_ASSIGNMENT' }] }],
+  })
+  t.same(lists(), ['1,4', '4', '1'])
+  cluster.run('unregisterBroker', { brokerId: 4 })
+  cluster.reassign('a', 0, [5])
+  t.same(lists(), ['1,5', '5', '1'])
+})
