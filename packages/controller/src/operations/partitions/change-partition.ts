@@ -18,9 +18,26 @@ export function changePartition(
   if (change === undefined) return false
   tx.PartitionChange(change)
   const { leader = -1 } = change
-  if (leader === -1 || before.replicas.length === 1 || rules.comparisonLevel(leader) === 0) return true
-  if (completeReplicas(before).includes(leader) && !isInDoubt(before, leader)) return true
-  const after = tx.partitions.get([before.topicId, before.partitionId])!
-  tx.partitions.set({ ...after, leaderEpoch: after.leaderEpoch + uncleanEpochs })
+  if (leader === -1 || before.replicas.length === 1) return true
+  const key = [before.topicId, before.partitionId] as const
+  const isComplete = completeReplicas(before).includes(leader) && !isInDoubt(before, leader)
+  if (!isComplete && rules.comparisonLevel(leader) > 0) {
+    const after = tx.partitions.get(key)!
+    tx.partitions.set({ ...after, leaderEpoch: after.leaderEpoch + uncleanEpochs })
+  }
+  // The change has checked for completion before its election added the leader to the ISR.
+  if (isReassigning(before) && !before.isr.includes(leader))
+    completeReassignment(tx, tx.partitions.get(key)!, rules)
   return true
+}
+
+/** Completes a reassignment whose target replicas are in sync. After an unclean election, the leader's report of its recovery does. */
+export function completeReassignment(tx: Cluster, partition: Partition, rules: PartitionRules): void {
+  if (!isReassigning(partition) || partition.leader === -1 || partition.leaderRecoveryState !== 0) return
+  const change = partitionChange(partition, {}, rules)
+  if ((change?.addingReplicas ?? change?.removingReplicas) !== undefined) tx.PartitionChange(change!)
+}
+
+function isReassigning({ addingReplicas, removingReplicas }: Partition): boolean {
+  return addingReplicas.length + removingReplicas.length > 0
 }

@@ -5,7 +5,7 @@ import { cluster } from '../../state/cluster.ts'
 import { doubtedReplicas, lacksCompleteReplica } from '../../state/comparison.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
-import { changePartition } from '../partitions/change-partition.ts'
+import { changePartition, completeReassignment } from '../partitions/change-partition.ts'
 import { directoryOf, rulesByTopic } from '../partitions/rules.ts'
 import { comparedReplicas } from '../partitions/waiting.ts'
 import { moveReplica } from './doubt-replicas.ts'
@@ -148,6 +148,8 @@ function resume(tx: Tx<typeof parts>, partition: Partition, reports: readonly Lo
         : directoryOf(tx, id),
     ),
   })
+  const { topicId, partitionId } = partition
+  completeReassignment(tx, tx.partitions.get([topicId, partitionId])!, rulesByTopic(tx)(topicId))
   return true
 }
 
