@@ -111,6 +111,12 @@ export class LeaderState {
     return this.#followers.has(brokerId)
   }
 
+  /** Whether the high watermark waits for a follower. */
+  awaits(brokerId: number, facts: LeaderFacts): boolean {
+    const follower = this.#followers.get(brokerId)
+    return follower !== undefined && this.#isAwaited(brokerId, follower, facts)
+  }
+
   isUnderMinIsr(minInsyncReplicas: number): boolean {
     const { isr, replicas } = this.#partition
     return isr.length < Math.min(minInsyncReplicas, replicas.length)
@@ -134,6 +140,10 @@ export class LeaderState {
     assertInvariant(partition.leaderEpoch === this.leaderEpoch, 'a leader state covers one leader epoch')
     // The controller has accepted the proposal, or can no longer accept it.
     if (partition.partitionEpoch !== this.#proposal?.partitionEpoch) this.#proposal = undefined
+    for (const brokerId of this.#partition.isr) {
+      const follower = this.#followers.get(brokerId)
+      if (follower !== undefined && !partition.isr.includes(brokerId)) forgetPace(follower)
+    }
     this.#partition = partition
     for (const brokerId of partition.replicas) {
       if (brokerId === partition.leader || this.#followers.has(brokerId)) continue
@@ -163,6 +173,8 @@ export class LeaderState {
   fetched(fetch: FollowerFetch, nowMs: number): void {
     const { brokerId, brokerEpoch, fetchOffset, logStartOffset, cleanOffset = 0 } = fetch
     const follower = this.#followers.get(brokerId)!
+    const startsOver = brokerEpoch !== follower.brokerEpoch || fetchOffset < follower.endOffset
+    if (startsOver && !this.#partition.isr.includes(brokerId)) forgetPace(follower)
     if (fetchOffset >= this.#endOffset) follower.caughtUpMs = nowMs
     // Under constant load a healthy follower is always one response behind.
     else if (fetchOffset >= follower.leaderEndAtFetch)
@@ -226,4 +238,13 @@ export class LeaderState {
       }))
     return { leaderEpoch, partitionEpoch, newIsr }
   }
+}
+
+/**
+ * A follower that has left the ISR, restarted or lost records must catch up before it counts as keeping up again. Otherwise the high
+ * watermark would wait for its whole backlog, and no throttle would apply to that.
+ */
+function forgetPace(follower: Follower): void {
+  follower.caughtUpMs = -Infinity
+  follower.leaderEndAtFetch = Infinity
 }

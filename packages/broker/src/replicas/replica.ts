@@ -71,12 +71,18 @@ export class Replica {
     return this.log.lastEpoch > this.partition.leaderEpoch
   }
 
-  /** Whether the topic throttles this replica as a leader or follower, when the follower is `followerId`. The ISR is exempt. */
+  /** Whether the topic throttles this replica as a leader or follower, when the follower is `followerId`. The ISR is exempt, and so is any other follower for which producers wait. */
   isThrottled(side: 'leader' | 'follower', followerId: number): boolean {
     const { isr, partitionId } = this.partition
     if (isr.includes(followerId)) return false
     const replicas = this.config.throttled[side]
-    return replicas.has('*') || replicas.has(`${partitionId}:${this.#context.brokerId}`)
+    const isListed = replicas.has('*') || replicas.has(`${partitionId}:${this.#context.brokerId}`)
+    return isListed && !this.awaits(followerId)
+  }
+
+  /** Whether it leads, and its high watermark waits for a follower. */
+  awaits(followerId: number): boolean {
+    return this.leader?.awaits(followerId, this.#facts()) === true
   }
 
   /** Continues with an empty log. The previous one must be closed. */
@@ -162,12 +168,12 @@ export class Replica {
   review(): void {
     const { leader, log } = this
     if (leader !== undefined) {
-      const { clock, isAway, isEligible, maxLagMs, onProposal, onUnsettled } = this.#context
-      const { minInsyncReplicas, compacts, deletes, retentionBytes } = this.config
-      const nowMs = clock.now()
-      leader.appended(log.endOffset, nowMs)
-      if (leader.decide({ nowMs, maxLagMs, minInsyncReplicas, isAway, isEligible }) !== undefined)
-        onProposal(this)
+      const { isAway, onProposal, onUnsettled } = this.#context
+      const { config } = this
+      const { compacts, deletes, retentionBytes } = config
+      const facts = this.#facts(config)
+      leader.appended(log.endOffset, facts.nowMs)
+      if (leader.decide(facts) !== undefined) onProposal(this)
       log.highWatermark = leader.highWatermark
       log.replicatedOffset = compacts ? leader.replicatedOffset : 0
       log.compactedOffset = compacts ? leader.compactedOffset(log.cleaner.cleanOffset) : 0
@@ -175,6 +181,11 @@ export class Replica {
       if (!leader.isSettled(isAway)) onUnsettled(this)
     }
     if (this.#watchers !== undefined) for (const watcher of this.#watchers) watcher()
+  }
+
+  #facts({ minInsyncReplicas } = this.config): LeaderFacts {
+    const { clock, isAway, isEligible, maxLagMs } = this.#context
+    return { nowMs: clock.now(), maxLagMs, minInsyncReplicas, isAway, isEligible }
   }
 
   /**

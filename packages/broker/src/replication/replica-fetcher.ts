@@ -62,6 +62,8 @@ export class ReplicaFetcher {
   readonly #applying = new Set<Replica>()
   /** Replicas that pause after an answer that could not be applied, each with the earliest time for its next fetch. */
   readonly #paused = new Map<Replica, number>()
+  /** Replicas that are below the high watermark of their last answer, or have had none. The leader may be waiting for any other. */
+  readonly #lagging = new Set<Replica>()
   readonly #pace: TransferPace
   readonly #progress: FetchProgress
   #session: Session | undefined
@@ -100,6 +102,7 @@ export class ReplicaFetcher {
   add(replica: Replica): void {
     if (this.#replicas.has(replica.key)) return
     this.#replicas.set(replica.key, replica)
+    this.#lagging.add(replica)
     this.#enqueue(replica)
     if (this.#cancelDelay === undefined) this.#delay(0)
   }
@@ -115,6 +118,7 @@ export class ReplicaFetcher {
     this.#replicas.delete(replica.key)
     this.#unsent.delete(replica)
     this.#paused.delete(replica)
+    this.#lagging.delete(replica)
     this.#progress.clear(replica)
     this.#context.throttle.remove(replica)
   }
@@ -130,9 +134,9 @@ export class ReplicaFetcher {
     return replica.isThrottled('follower', this.#context.brokerId) && this.#context.throttle.isActive
   }
 
-  /** Lets a replica send its position: at once, or in its turn if it is throttled. */
+  /** Lets a replica send its position: at once, or in its turn if it is throttled and lags. */
   #enqueue(replica: Replica): void {
-    if (!this.#isThrottled(replica)) return void this.#unsent.add(replica)
+    if (!this.#lagging.has(replica) || !this.#isThrottled(replica)) return void this.#unsent.add(replica)
     this.#context.throttle.wait(replica, {
       isThrottled: () => this.#isThrottled(replica),
       resume: () => {
@@ -241,6 +245,8 @@ export class ReplicaFetcher {
 
   #track(replica: Replica, answer: Answer, isApplied: boolean): void {
     const { kind, fetchOffset, highWatermark } = answer
+    if (isApplied && replica.log.endOffset >= highWatermark) this.#lagging.delete(replica)
+    else if (isApplied) this.#lagging.add(replica)
     const isWithheld =
       kind === AnswerKind.records && answer.records.length === 0 && highWatermark > fetchOffset
     if (isApplied && !isWithheld) return this.#progress.clear(replica)

@@ -87,3 +87,22 @@ t.test('a replica outside the ISR needs reviews only while its broker is active'
   fetch(2, 10)
   t.same([leader.isSettled(away(3)), leader.isSettled(away(-1))], [true, false])
 })
+
+t.test(
+  'a follower that has left the ISR, restarted or lost records is not awaited for its backlog',
+  async (t) => {
+    const facts = { nowMs: 1, maxLagMs: 100, minInsyncReplicas: 1, isEligible: () => true }
+    for (const [what, id, change] of [
+      ['left', 2, ({ leader }) => leader.partitionChanged({ ...partition, isr: [1], partitionEpoch: 10 }, 1)],
+      ['restarted', 3, ({ fetch }) => fetch(3, 10, 1, 71)],
+      ['lost records', 3, ({ fetch }) => fetch(3, 0, 1)],
+    ] as [string, number, (led: ReturnType<typeof lead>) => void][]) {
+      const led = lead()
+      led.fetch(id, 10)
+      led.leader.appended(1_000, 1)
+      t.ok(led.leader.awaits(id, facts), what)
+      change(led)
+      t.notOk(led.leader.awaits(id, facts), what)
+    }
+  },
+)
