@@ -23,6 +23,7 @@ import { Throttle, throttledRate } from './replication/throttle.ts'
 import { memoryBudget } from './memory/memory-budget.ts'
 import { OrderedPool } from './memory/memory-pool.ts'
 import { RecordWork } from './memory/record-work.ts'
+import { warnOfInvalidConfigs } from './observing/invalid-configs.ts'
 import { largestBatchBytes } from './partition/topic-config.ts'
 import { clientRequests } from './replicas/client-requests.ts'
 import { LeaderReviews } from './replicas/leader-reviews.ts'
@@ -212,7 +213,9 @@ export class ReplicaManager {
   get reader(): ChangeReader<Controller> {
     return {
       name: 'followers of the broker',
-      read: async ({ rows, reset }, { signal }) => {
+      read: async (change, { signal }) => {
+        const { rows, reset } = change
+        warnOfInvalidConfigs(change, this.#options.brokerId, this.#options.logger)
         if (reset || Array.from(rows.brokers).length > 0) await this.#set.reviewLeaders(signal)
       },
     }

@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 export { rowNeeds } from './command-needs.ts'
+export { invalidConfigWarning } from './operations/configs/explain-config.ts'
 export { waitingOf } from './operations/partitions/waiting.ts'
 export { addressOfEndPoint, endPointOfAddress, noPort } from './state/address.ts'
 export {

@@ -91,5 +91,5 @@ export function throttledRate(
   const of = (resource: string): string | undefined =>
     configs.get([ConfigResource.broker, resource, `${side}.replication.throttled.rate`])?.value
   const text = (of(String(brokerId)) ?? of('') ?? '').trim()
-  return /^\d+$/.test(text) ? Math.max(1, Number(text)) : Infinity
+  return /^[+-]?\d+$/.test(text) && Number(text) >= 0 ? Math.max(1, Number(text)) : Infinity
 }

@@ -75,8 +75,8 @@ ${rowsWithoutEffect('Topic', ConfigResource.topic, topicConfigs)}
 ${rowsWithoutEffect('Broker', ConfigResource.broker, brokerConfigs)}
 ${rowsWithoutEffect('Group', ConfigResource.group, groupConfigs)}
 ${rowsWithoutEffect('Client metrics', ConfigResource.clientMetrics, clientMetricsConfigs)}
-| Broker | Any name that is not listed above, other than the two [throttle rates](../kafka/replication.md#throttles) | There are no broker plugins |
-| One broker | Every config other than the four \`max.connection\` limits and the throttle rates | It applies only when it is set for the whole cluster |
+| Broker | Any name that is not listed above | There are no broker plugins |
+| One broker | Every config other than the four \`max.connection\` limits and the [throttle rates](../kafka/replication.md#throttles) | It applies only when it is set for the whole cluster |
 | Topic, broker | \`max.message.bytes\` and \`message.max.bytes\` above 8 MiB | Larger batches are refused |
 `
 

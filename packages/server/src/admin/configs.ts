@@ -1,4 +1,5 @@
 import { ConfigOperation, ConfigResource, ConfigSource } from '@quorate/controller'
+import { invalidConfigWarning } from '@quorate/controller/internal'
 import { z } from 'zod'
 import { ServerError } from '../errors.ts'
 import { renderTable } from '../render/table.ts'
@@ -164,6 +165,16 @@ export function configKindOf(word: string): ConfigKind {
 export function changeWarnings(changes: z.output<typeof configChangesOutput>): string[] {
   return changes.flatMap(({ kind, name, set }) =>
     configWarnings(configKinds[kind], name, Object.entries(set)),
+  )
+}
+
+/** The warnings about stored values that brokers ignore because they are invalid. */
+export function invalidValueWarnings(described: DescribedConfigs): string[] {
+  return described.flatMap(({ kind, name, configs }) =>
+    configs.flatMap((config) => {
+      const warning = invalidConfigWarning(config.name, config.value)
+      return warning === undefined ? [] : [`${`${kind} ${name}`.trim()}: ${warning}`]
+    }),
   )
 }
 

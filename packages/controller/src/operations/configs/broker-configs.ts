@@ -16,12 +16,20 @@ const followed = [...topicConfigs.values()].flatMap((definition): [string, Confi
   return strongest === undefined ? [] : [[strongest[0], { ...definition, synonyms: [] }]]
 })
 
+/** Bytes per second. Kafka refuses -1, but scripts have used it here to lift a throttle. */
+const throttledRate: ConfigDefinition = {
+  ...whole('LONG', null, -1),
+  values: '0 or more, or -1 for no limit',
+}
+
 /** Kafka 4.1's dynamic broker configs, and those that controllers read. */
 export const brokerConfigs: ConfigDefinitions = new Map([
   ...followed,
   ['background.threads', whole('INT', 10, 1)],
   ['compression.lz4.level', whole('INT', 9, 1, 17)],
   ['default.replication.factor', whole('INT', 1, 1)],
+  ['follower.replication.throttled.rate', throttledRate],
+  ['leader.replication.throttled.rate', throttledRate],
   [
     'listener.security.protocol.map',
     text('SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT'),

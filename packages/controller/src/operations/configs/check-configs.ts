@@ -51,7 +51,7 @@ export function resourceFault({ resourceType, resourceName }: Resource): Failure
 /** Returns why the resulting configs of a resource are invalid. */
 export function configsFault(
   tx: ConfigsImage,
-  { resourceType }: Resource,
+  { resourceType, resourceName }: Resource,
   configs: ReadonlyMap<string, string>,
 ): Failure | undefined {
   const definitions = definitionsOf.get(resourceType)!
@@ -64,7 +64,8 @@ export function configsFault(
   for (const [name, { check }] of configs.size === 0 ? [] : definitions) {
     const value = configs.get(name)
     const wrong = value === undefined ? undefined : check(value)
-    if (wrong === undefined) continue
+    // An earlier release may have stored a value without a check, which must not block other changes.
+    if (wrong === undefined || value === tx.configs.get([resourceType, resourceName, name])?.value) continue
     // As in Kafka, an out-of-range metrics interval is an invalid request, and a non-numeric one an invalid config.
     const isInterval = name === 'interval.ms' && wholeNumber(value!) !== undefined
     return failure(isInterval ? 'INVALID_REQUEST' : 'INVALID_CONFIG', `${name} ${wrong}`)

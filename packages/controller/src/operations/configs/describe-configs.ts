@@ -89,8 +89,12 @@ function describe(
       ? { ...known, default: String(defaultReplicationFactor) }
       : known
   const isSensitive = isSecret(resourceType, name)
-  const shown = (value: string | null): string | null =>
-    isSensitive || value === null ? null : asRead(definition!.type, value)
+  const shown = (value: string | null): string | null => {
+    if (isSensitive || value === null) return null
+    // An earlier release may have stored a value without a check.
+    const isInvalid = resourceType === ConfigResource.broker && definition!.check(value) !== undefined
+    return isInvalid ? value : asRead(definition!.type, value)
+  }
   const isCluster = resourceType === ConfigResource.broker && resourceName === ''
   const source = isCluster ? ConfigSource.cluster : ownSource.get(resourceType)!
   const synonyms = [

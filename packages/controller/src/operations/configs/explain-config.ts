@@ -76,6 +76,13 @@ const groupEffects: ReadonlyMap<string, string> = new Map([
   ],
 ])
 
+/** The names of the configs that have an effect, by resource type. */
+export const appliedConfigs: ReadonlyMap<number, readonly string[]> = new Map([
+  [ConfigResource.topic, [...topicEffects.keys()]],
+  [ConfigResource.broker, [...clusterEffects.keys(), ...brokerEffects.keys()]],
+  [ConfigResource.group, [...groupEffects.keys()]],
+])
+
 /** The first match applies. */
 const reasons: readonly (readonly [RegExp, string])[] = [
   [/^replica\.alter\.log\.dirs/, 'a broker has one log directory'],
@@ -103,10 +110,24 @@ export function explainConfig(resource: Resource, name: string, value?: string |
     const reason = whyIgnored(resource, name)
     return { documentation: `No effect: ${reason}.`, warning: `${name} has no effect: ${reason}` }
   }
+  const invalid =
+    resource.resourceType === ConfigResource.broker ? invalidConfigWarning(name, value) : undefined
+  if (invalid !== undefined) return { documentation: `${effect}.`, warning: invalid }
   const isCapped =
     ['max.message.bytes', 'message.max.bytes'].includes(name) && Number(value) > largestBatchBytes
   const warning = `${name} has no effect above ${largestBatchBytes}: larger batches are refused`
   return { documentation: `${effect}.`, ...(isCapped && { warning }) }
+}
+
+/**
+ * The warning about an invalid value of a config that one broker can have. Releases up to 0.8 stored throttle rates without a check.
+ *
+ * @internal
+ */
+export function invalidConfigWarning(name: string, value?: string | null): string | undefined {
+  const definition = brokerEffects.has(name) ? brokerConfigs.get(name) : undefined
+  if (typeof value !== 'string' || definition?.check(value) === undefined) return undefined
+  return `${name} has no effect: its value is invalid; set it to an integer of ${definition.values}`
 }
 
 function effectOf({ resourceType, resourceName }: Resource, name: string): string | undefined {

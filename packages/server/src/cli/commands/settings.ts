@@ -9,6 +9,7 @@ import {
   configsTable,
   type ConfigTarget,
   describeConfigs,
+  invalidValueWarnings,
 } from '../../admin/configs.ts'
 import { changeFeatures, featuresTable, listFeatures } from '../../admin/features.ts'
 import { pairsOf } from '../../admin/names.ts'
@@ -52,7 +53,7 @@ function addConfigCommands(configs: Command, terminal: Terminal): void {
           const names = options.entityName === undefined ? rest : [options.entityName]
           return describeConfigs(client, kind, names, { all: options.all ?? false })
         },
-        { view: configsTable },
+        { view: configsTable, warnings: invalidValueWarnings },
       ),
     )
   withEntity(clusterCommand(configs.command('set')))
