@@ -3,4 +3,5 @@
  *
  * @packageDocumentation
  */
+export { replicaProducers } from './replicas/replica-producers.ts'
 export { inspectPartitionLog } from './storage/inspect-log.ts'

@@ -2,12 +2,18 @@ import { append, writeMarker } from './append.ts'
 import { fetch } from './fetch.ts'
 import { ledReplica, type RequestContext } from './led-replica.ts'
 import { deleteRecords, endOffsetForEpoch, listOffset } from './offsets.ts'
+import { producersOfAnyReplica, type WithReplicaProducers } from './replica-producers.ts'
 import type { Replicas } from './replicas.ts'
 
 /** Binds the requests of clients to the replicas of one broker. */
 export function clientRequests(
   context: RequestContext,
-): Omit<Replicas, 'compact' | 'coordinators' | 'health' | 'keptLogs' | 'watchLeadership'> {
+): Omit<Replicas, 'compact' | 'coordinators' | 'health' | 'keptLogs' | 'watchLeadership'> &
+  WithReplicaProducers {
+  const producers: Replicas['producers'] = async (request) => {
+    const led = ledReplica(context, request)
+    return led.error === undefined ? { producers: led.replica.log.producers.describe() } : led
+  }
   return {
     memory: context.memory,
     append: (request) => append(context, request),
@@ -26,9 +32,11 @@ export function clientRequests(
       const led = ledReplica(context, request)
       return led.error === undefined ? endOffsetForEpoch(led, request.leaderEpoch) : led
     },
-    async producers(request) {
-      const led = ledReplica(context, request)
-      return led.error === undefined ? { producers: led.replica.log.producers.describe() } : led
+    producers,
+    async [producersOfAnyReplica](request) {
+      const replica = context.isServing() ? context.find(request) : undefined
+      const isLoaded = replica?.isAssigned === true && replica.repair?.isCopying !== false
+      return isLoaded ? { producers: replica.log.producers.describe() } : producers(request)
     },
     status(partition) {
       const replica = context.find(partition)

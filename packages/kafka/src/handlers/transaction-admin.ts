@@ -1,5 +1,6 @@
 import { afterOthers } from '@quorate/base'
 import type { PartitionId } from '@quorate/broker'
+import { replicaProducers } from '@quorate/broker/internal'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
 import {
   DescribeProducers,
@@ -87,7 +88,7 @@ export const describeProducers = serve(DescribeProducers, async (request, call, 
       ? topicId
       : room <= 0
         ? responseFull
-        : await services.replicas.producers({ topicId, partitionId })
+        : await replicaProducers(services.replicas, { topicId, partitionId })
     if (!('producers' in found)) return { partitionIndex: partitionId, ...statusOf(found) }
     room -= found.producers.length
     const activeProducers = Array.from(found.producers, (each) => ({

@@ -1,8 +1,11 @@
 import { statfsSync } from 'node:fs'
 import { silentLogger } from '@quorate/base'
+import { kafkaCodeName } from '@quorate/kafka-protocol'
 import * as api from '@quorate/kafka-protocol/messages'
+import { until } from '@quorate/testkit'
 import t from 'tap'
 import { startKafka } from '../../src/embedded/index.ts'
+import { batchOf, produce } from './support/requests.ts'
 import { wireClient } from './support/wire-client.ts'
 
 const warnings: string[] = []
@@ -145,5 +148,30 @@ t.test('startKafka without a logger emits a process warning for a config without
       .map(([message]) => message)
       .join('\n'),
     /^num.io.threads has no effect.*\nflush.ms has no effect.*\(topic a\)$/,
+  )
+})
+
+t.test('a follower describes its producers, and a broker without a replica does not', async (t) => {
+  using second = await wireClient(kafka.bootstrapServers[1]!)
+  const assigned = (name: string, brokerIds: number[]) => ({
+    name,
+    assignments: [{ partitionIndex: 0, brokerIds }],
+  })
+  await kafka.store.execute.createTopics({
+    topics: [assigned('followed', [1, 2]), assigned('elsewhere', [1])],
+  })
+  const batch = batchOf(['x'], { producerId: 7, producerEpoch: 0, baseSequence: 0 })
+  await until(async () => (await produce(client, 'followed', batch)).errorCode === 0)
+  const topics = ['followed', 'elsewhere'].map((name) => ({ name, partitionIndexes: [0] }))
+  const described = await second.request(api.DescribeProducers, { topics })
+  t.same(
+    described.topics.map(({ partitions: [partition] }) => [
+      kafkaCodeName(partition!.errorCode),
+      partition!.activeProducers.map(({ producerId }) => producerId),
+    ]),
+    [
+      ['NONE', [7]],
+      ['NOT_LEADER_OR_FOLLOWER', []],
+    ],
   )
 })
