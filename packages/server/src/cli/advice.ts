@@ -1,6 +1,8 @@
 const replaceDirectory =
   'Keep the directory for inspection, and format an empty one with quorate format --join'
 
+const notKafkaPort = "An address must be a node's own listener, not its Kafka port"
+
 /** Advice for the error codes of other packages. */
 const advice: Readonly<Record<string, string>> = {
   BROKER_ID_NOT_REGISTERED: 'List the brokers with quorate describe brokers',
@@ -27,10 +29,9 @@ const advice: Readonly<Record<string, string>> = {
   STORE_DIRECTORY_INVALID: 'Pass the data directory of a node',
   STORE_MEMBERS_REFUSED: 'List the voters and observers with quorate describe quorum',
   STORE_NOT_AUTHORIZED: 'Ask an administrator to grant that permission with quorate acls add',
-  STORE_NO_LEADER: 'Check with quorate describe quorum that a majority of the controllers is running',
+  STORE_NO_LEADER: `Check with quorate describe quorum that a majority of the controllers is running. ${notKafkaPort}`,
   STORE_OUTCOME_UNKNOWN: 'Check whether the change was applied before you retry',
-  STORE_UNREACHABLE:
-    'Check the addresses in --bootstrap or BOOTSTRAP, the TLS settings, and that a node is running',
+  STORE_UNREACHABLE: `Check the addresses in --bootstrap or BOOTSTRAP, the TLS settings, and that a node is running. ${notKafkaPort}`,
   TOPIC_ALREADY_EXISTS: 'Choose another name, or keep the existing topic',
   TRANSPORT_ADDRESS_INVALID: 'Correct "listener" in the config file, or the address in --bootstrap',
   TRANSPORT_ADDRESS_IN_USE:

@@ -21,6 +21,15 @@ t.test('errors of other layers keep their code and get advice', (t) => {
   t.end()
 })
 
+t.test('the advice names the Kafka port as a cause if no controller has answered', (t) => {
+  for (const code of ['STORE_NO_LEADER', 'STORE_UNREACHABLE']) {
+    const error = Object.assign(new Error('no answer'), { code })
+    t.match(describeFailure(error).line, new RegExp(`^error ${code}: .* not its Kafka port\\.$`))
+    t.notMatch(describeFailure(error, true).line, /Kafka/, "an application's store has no such port")
+  }
+  t.end()
+})
+
 t.test('an error without a code is INTERNAL, and so is a thrown non-error', (t) => {
   t.match(describeFailure(new Error('odd')).line, /^error INTERNAL: odd\. /)
   t.match(describeFailure('odd').line, /^error INTERNAL: odd\. /)
