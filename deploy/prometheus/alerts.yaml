@@ -33,7 +33,8 @@ groups:
         annotations:
           summary: '{{ $value }} partitions have no leader. Restart the brokers that hold them.'
       - alert: QuorateUnderReplicatedPartitions
-        expr: sum(kafka_server_replicamanager_underreplicatedpartitions{job="quorate"}) > 0
+        # Brokers up to 0.8 have only the second metric, which also counts the replicas that a reassignment is adding.
+        expr: sum(quorate_broker_degraded_partitions{job="quorate"} or kafka_server_replicamanager_underreplicatedpartitions{job="quorate"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

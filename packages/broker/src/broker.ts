@@ -274,6 +274,7 @@ class ClusterBroker implements Broker {
     this.#gauges.set('broker_led_partitions', this.#partitions.led)
     this.#gauges.set('broker_followed_partitions', this.#partitions.size - this.#partitions.led)
     this.#gauges.set('broker_under_replicated_partitions', this.#partitions.incompleteCount)
+    this.#gauges.set('broker_degraded_partitions', this.#partitions.degradedCount)
     if (isHeartbeatWanted(this.id, change)) this.#driver.sendHeartbeat()
   }
 

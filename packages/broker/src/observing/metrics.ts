@@ -25,6 +25,11 @@ export const brokerMetrics = [
     help: 'Led partitions whose ISR lacks a replica, or that are recovering',
   },
   {
+    name: 'broker_degraded_partitions',
+    kind: 'gauge',
+    help: 'Under-replicated partitions, without those whose ISR lacks only replicas that a reassignment is adding',
+  },
+  {
     name: 'broker_oldest_transaction_ms',
     kind: 'gauge',
     help: 'Age of the oldest open transaction in a led partition, which holds back its last stable offset; 0 if there is none',

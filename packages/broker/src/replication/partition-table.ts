@@ -8,6 +8,7 @@ import {
   localPartition,
   type LocalPartitions,
   partitionKey,
+  type Partition,
   type PartitionName,
 } from '../delta-applier/local-partitions.ts'
 import type { AssignedPartition, DeltaPublisher, LocalChanges } from '../delta-applier/publisher.ts'
@@ -36,6 +37,8 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
   readonly #incomplete = new Map<string, PartitionName>()
   /** The part of `#incomplete` that changed since the last `takeChanged`. */
   #changed = new Map<string, PartitionName>()
+  /** The keys of `#incomplete` that a reassignment does not explain. */
+  readonly #degraded = new Set<string>()
   /** Replicas whose directory in the metadata is not one of this broker's. */
   readonly #misplaced = new Map<string, PartitionName>()
 
@@ -59,6 +62,11 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
 
   get incompleteCount(): number {
     return this.#incomplete.size
+  }
+
+  /** How many of {@link incomplete} lack a replica that is not being added, or are recovering. */
+  get degradedCount(): number {
+    return this.#degraded.size
   }
 
   /** Replicas whose log directory must be reported to the controller. */
@@ -101,17 +109,20 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
   }
 
   async #begin(image: Image<Controller>, turns: Turns): Promise<void> {
-    for (const known of [this.#incomplete, this.#changed, this.#misplaced]) known.clear()
+    for (const known of [this.#incomplete, this.#changed, this.#degraded, this.#misplaced]) known.clear()
     let size = 0
     for await (const replicas of replicasOf(this.#options.brokerId, image, turns)) {
       size += replicas.length
       for (const { isLeader, isComplete, directory, ...partition } of replicas)
-        this.#note(partition, { mayPropose: isLeader && !isComplete, directory })
+        this.#note(image, partition, { mayPropose: isLeader && !isComplete, directory })
     }
     this.#size = size
   }
 
-  async #follow({ deletes, leaders, followers, isrChanges }: LocalChanges, turns: Turns): Promise<void> {
+  async #follow(
+    { image, deletes, leaders, followers, isrChanges }: LocalChanges,
+    turns: Turns,
+  ): Promise<void> {
     let added = -deletes.length
     await inTurns(
       deletes,
@@ -124,7 +135,7 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
       if (role === 'leader' && !isNew) this.#reportIsr(partition)
       const directory = directories[replicas.indexOf(this.#options.brokerId)]
       const isComplete = isr.length >= replicas.length && leaderRecoveryState === 0
-      this.#note(partition, { mayPropose: role === 'leader' && !isComplete, directory })
+      this.#note(image, partition, { mayPropose: role === 'leader' && !isComplete, directory })
     }
     for (const partitions of [leaders, followers, isrChanges]) await inTurns(partitions, follow, turns)
     this.#size += added
@@ -136,6 +147,7 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
   }
 
   #note(
+    image: Image<Controller>,
     { topicId, partitionId }: PartitionName,
     { mayPropose, directory }: { readonly mayPropose: boolean; readonly directory: string | undefined },
   ): void {
@@ -146,10 +158,15 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
     this.#forget(name)
     if (mayPropose) this.#incomplete.set(name, { topicId, partitionId })
     if (mayPropose) this.#changed.set(name, { topicId, partitionId })
+    if (mayPropose && isDegraded(image.partitions.get([topicId, partitionId])!)) this.#degraded.add(name)
     if (isMisplaced) this.#misplaced.set(name, { topicId, partitionId })
   }
 
   #forget(name: string): void {
-    for (const known of [this.#incomplete, this.#changed, this.#misplaced]) known.delete(name)
+    for (const known of [this.#incomplete, this.#changed, this.#degraded, this.#misplaced]) known.delete(name)
   }
+}
+
+function isDegraded({ replicas, isr, addingReplicas, leaderRecoveryState }: Partition): boolean {
+  return leaderRecoveryState !== 0 || replicas.some((id) => !isr.includes(id) && !addingReplicas.includes(id))
 }

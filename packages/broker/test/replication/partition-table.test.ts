@@ -61,6 +61,21 @@ t.test('led partitions with an incomplete ISR are tracked', async (t) => {
   )
 })
 
+t.test('a replica that is being added does not make its partition degraded', async (t) => {
+  const { cluster, read, table } = await openTable(t)
+  await cluster.create('orders', [1, 2])
+  const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, replicas: [1, 3] }] }]
+  await cluster.clock.settle(cluster.store.execute.alterPartitionReassignments({ topics }))
+  await read()
+  t.same([table.incompleteCount, table.degradedCount], [1, 0])
+  await cluster.beat(2, { wantFence: true })
+  await read()
+  t.same([table.incompleteCount, table.degradedCount], [1, 1])
+  await cluster.beat(1, { wantFence: true })
+  await read()
+  t.same([table.incompleteCount, table.degradedCount], [0, 0])
+})
+
 t.test('a table that starts late finds its replicas, and follows a change of thousands', async (t) => {
   const { cluster, table, read } = await openTable(t)
   const { clock, store } = cluster
