@@ -5,6 +5,8 @@ import type { Store } from '@quorate/store'
 import type { BrokerExtension } from '../brokers/shared.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import { BrokerDisks } from './broker-disks.ts'
+import { checkElection, hasOnlyCopies, isStuckMove } from './move-checks.ts'
+import { MoveOperator } from './move-operator.ts'
 import { PartitionWorkload } from './partition-workload.ts'
 import { Weather } from './weather.ts'
 
@@ -14,6 +16,7 @@ export class RecordPlane implements BrokerExtension {
   readonly disks: BrokerDisks
   readonly #options: ApplicationOptions
   readonly #weather: Weather
+  readonly #operator: MoveOperator | undefined
   readonly #workloads = new Map<string, PartitionWorkload>()
   #seen: ControllerImage | undefined
   #nextStepMs = 0
@@ -23,6 +26,7 @@ export class RecordPlane implements BrokerExtension {
     this.#options = options
     this.#weather = new Weather(options, faults)
     this.disks = new BrokerDisks(options, this.#weather, (image) => this.#noteElections(image))
+    this.#operator = faults.hasFaults ? new MoveOperator(options, this.disks) : undefined
   }
 
   brokerOptions(
@@ -44,6 +48,7 @@ export class RecordPlane implements BrokerExtension {
     const targets = this.disks.running()
     this.#weather.tick(targets.map(({ host }) => host.node.id))
     this.disks.createTopics(image)
+    this.#operator?.step(image, this.#weather.isCalm)
     for (const workload of this.#workloads.values()) workload.step(targets, this.#weather)
   }
 
@@ -54,7 +59,8 @@ export class RecordPlane implements BrokerExtension {
       if (missing !== undefined && isr.length >= Math.min(this.disks.minInsyncReplicas, replicas.length))
         return missing
     }
-    return undefined
+    const stuck = [...image.partitions].find((partition) => isStuckMove(image, partition))
+    return stuck && `${logName(stuck)} is being reassigned, and has no leader`
   }
 
   #workloadOf(image: ControllerImage, partition: Partition): PartitionWorkload {
@@ -78,12 +84,15 @@ export class RecordPlane implements BrokerExtension {
   }
 
   #noteChanges(image: ControllerImage): void {
-    const { reach } = this.#options.monitor
+    const { monitor } = this.#options
+    const { reach } = monitor
     for (const partition of image.partitions) {
       this.#workloadOf(image, partition)
       const { topicId, partitionId, isr, leader } = partition
       const before = this.#seen?.partitions.get([topicId, partitionId])
       if (before === undefined) continue
+      monitor.check(() => checkElection(image, before, partition))
+      if (hasOnlyCopies(image, partition) && !hasOnlyCopies(this.#seen!, before)) reach.onlyCopiesLeft += 1
       const isActive = (id: number): boolean => image.brokers.get(id)?.fenced === false
       if (leader !== before.leader && leader >= 0) reach.partitionLeadersElected += 1
       if (isr.some((id) => !before.isr.includes(id))) reach.isrsExpanded += 1

@@ -1,4 +1,4 @@
-import type { Controller } from '@quorate/controller'
+import type { Controller, Partition } from '@quorate/controller'
 import { doubtedReplicas } from '@quorate/controller/internal'
 import type { Image } from '@quorate/store'
 import type { BrokerProcess } from '../broker-process.ts'
@@ -32,6 +32,7 @@ export function missingIn(image: Image<Controller>, all: readonly BrokerProcess[
     else if (!isr.every((id) => isAlive(id) || isUncertain(id)))
       return `the ISR of ${name} is still ${isr.join(', ')}`
     else if (partition.leaderRecoveryState !== 0) return `the leader of ${name} is recovering`
+    else if (isMoveDue(partition)) return `${name} is still being reassigned`
     for (const { host, broker } of running) {
       const { id } = host.node
       const held = broker?.partitions.get(topicId, partitionId)
@@ -43,4 +44,10 @@ export function missingIn(image: Image<Controller>, all: readonly BrokerProcess[
   const count = running.reduce((sum, { broker }) => sum + (broker?.partitions.size ?? 0), 0)
   const assigned = [...image.partitions].flatMap(({ replicas }) => replicas.filter(isAlive)).length
   return count === assigned ? undefined : `brokers hold ${count} replicas, but are assigned ${assigned}`
+}
+
+/** Whether a partition is being reassigned, and all its target replicas are in sync. */
+function isMoveDue({ replicas, isr, addingReplicas, removingReplicas }: Partition): boolean {
+  const isMoving = addingReplicas.length + removingReplicas.length > 0
+  return isMoving && replicas.every((id) => isr.includes(id) || removingReplicas.includes(id))
 }

@@ -54,8 +54,8 @@ export const recordBugs: readonly PlantedBug[] = [
     },
     {
       file: leaderState,
-      find: 'partition.isr.includes(brokerId) ? nowMs : -Infinity',
-      replace: 'nowMs',
+      find: 'follower.caughtUpMs = -Infinity',
+      replace: 'follower.caughtUpMs = Infinity',
     },
   ),
   bug('ignores leader epochs when it compares logs', {
@@ -103,6 +103,14 @@ export const recordBugs: readonly PlantedBug[] = [
       file: 'operations/brokers/sweep.ts',
       find: '!isHandingOver',
       replace: 'false',
+    }),
+    package: 'controller',
+  },
+  {
+    ...bug('elects an unfinished copy when the original replicas are unregistered', {
+      file: 'operations/partitions/waiting.ts',
+      find: 'if (hasOnlyUnfinishedCopies(partition, rules)) return []',
+      replace: '',
     }),
     package: 'controller',
   },
