@@ -171,15 +171,15 @@ export class ProcessCluster implements AsyncDisposable {
     }
   }
 
-  /** Waits until every broker serves clients, and every replica is in sync. */
-  async settled(): Promise<void> {
-    for (const address of this.brokers)
+  /** Waits until exactly the brokers `ids` serve clients, and every replica is in sync. */
+  async settled(ids = this.ids): Promise<void> {
+    for (const address of ids.map((id) => this.brokers[id - 1]!))
       await eventually(`${address} sees all brokers and full ISRs`, () =>
         withAdmin([address], async (admin) => {
           const { brokers } = await admin.describeCluster()
           const partitions = (await admin.fetchTopicMetadata()).topics.flatMap((topic) => topic.partitions)
           const isInSync = partitions.every(({ isr, replicas }) => isr.length === replicas.length)
-          return isInSync && brokers.length === this.ids.length
+          return isInSync && brokers.length === ids.length
         }),
       )
   }

@@ -29,7 +29,7 @@ export function toolOf({ bootstrap }: Target, tool: string) {
   }
 }
 
-async function jsonFile({ directory }: Target, name: string, value: object): Promise<string> {
+export async function jsonFile({ directory }: Target, name: string, value: object): Promise<string> {
   await writeFile(join(directory, name), JSON.stringify({ version: 1, ...value }))
   return join(directory, name)
 }
