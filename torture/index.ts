@@ -15,6 +15,7 @@ import { kafkaCompacted } from './kafka/compacted/command.ts'
 import { kafkaManyIds } from './kafka/many-ids.ts'
 import { kafkaManyPartitions } from './kafka/many-partitions/command.ts'
 import { kafkaOverload } from './kafka/overload/command.ts'
+import { kafkaThrottledMove } from './kafka/throttled-move.ts'
 import { log } from './log/command.ts'
 import { memory } from './memory/command.ts'
 import { migration } from './migration/command.ts'
@@ -52,6 +53,7 @@ await main('pnpm torture', [
   kafkaManyIds,
   kafkaDamagedJournal,
   kafkaPowerCuts,
+  kafkaThrottledMove,
   events,
   eventsVersions,
   eventsRewrite,
