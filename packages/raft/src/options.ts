@@ -172,7 +172,7 @@ export interface RaftOptions extends RaftTuning {
   readonly stateMachine: StateMachine
   readonly clock?: Clock
   readonly random?: Random
-  /** @default only warnings about options and possible data loss are reported, as process warnings */
+  /** @default only warnings about options, failed snapshots and possible data loss are reported, as process warnings */
   readonly logger?: Logger
   /** Receives the metrics of the node. @default none */
   readonly metrics?: RaftMetrics
@@ -262,6 +262,7 @@ const alwaysReported = [
   'BATCH_EXCEEDS_FRAME',
   'DUPLICATE_PROCESS',
   'HISTORY_UNREADABLE',
+  'SNAPSHOT_FAILED',
   'VOTER_ROLLED_BACK',
   'UNVERIFIED_TRUNCATION',
 ]

@@ -64,10 +64,23 @@ export interface Leadership {
 }
 
 /**
- * Consumes the committed log. Calls never overlap. `apply`, `leadership` and `canSnapshot` are synchronous and must not
- * throw: an exception stops the node (`RaftNode.failed`). Implement both `snapshot` and `load`, or neither.
+ * Consumes the committed log. `leadership` and `canSnapshot` are synchronous, and so is `apply` without `awaitsApply`. They must
+ * not throw: an exception stops the node (`RaftNode.failed`). Implement both `snapshot` and `load`, or neither.
+ *
+ * Raft calls no method while `resume`, `load` or an awaited `apply` is pending. The exception is a snapshot that has begun: Raft reads
+ * its chunks, and calls `snapshotMade`, beside any other method.
  */
 export interface StateMachine {
+  /**
+   * Lets `apply` return a promise, for a state in an asynchronous database. Its batches count as applied when the promise
+   * resolves: outcomes, reads, `applied`, `leadership`, snapshots and `load` wait for that, while elections and replication
+   * continue. A rejection stops the node. `close` does not wait for the promise.
+   *
+   * An `apply` that awaits an outcome, a read or a snapshot of its own node deadlocks.
+   *
+   * @default false
+   */
+  readonly awaitsApply?: boolean
   /**
    * Applies committed batches in order, without gaps, each once per run. Control batches are included so that offsets are
    * contiguous; skip their payloads. Payloads are views of shared buffers: do not modify them, and copy what you keep.
@@ -75,14 +88,16 @@ export interface StateMachine {
   apply(batches: readonly Batch[]): void
   /**
    * Called when the leader changes. A new leader is told only after `apply` has received everything before its epoch, so
-   * its state is complete.
+   * its state is complete. The call waits for a pending `ready` or `apply`, so a deposed leader may learn of it late.
    */
   leadership(leadership: Leadership): void
   /**
-   * Serializes the current state as chunks that `load` can read on any node. The chunks are consumed while `apply`
-   * continues, so iterate over an immutable image or copy on write. If serializing is slow, return an async iterable with
-   * chunks of about 100 KiB. An exception fails only this snapshot, and `close` abandons one that has not finished. Equal
+   * Serializes the current state as chunks that `load` can read on any node. Raft requests the first chunk in the same step, and
+   * the others while `apply` or `load` changes the state. Capture the state before the first `yield` or `await`: as a copy, an
+   * immutable image or a read transaction. If serializing is slow, return an async iterable with chunks of about 100 KiB. Equal
    * states should give equal bytes, so that a transfer can resume from another leader.
+   *
+   * An exception fails only this snapshot. If Raft abandons one, after a failure or on `close`, it calls the iterator's `return`.
    */
   snapshot?(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>
   /** Called when the latest result of `snapshot` is durable. It is not awaited. An exception is reported as a failure of that snapshot. */
@@ -90,7 +105,7 @@ export interface StateMachine {
   /**
    * Replaces the state with a snapshot of everything before `snapshot.endOffset`. `contents` yields verified chunks of any
    * size. Read it to its end and keep the old state until then, because the last step throws if the snapshot is damaged.
-   * No other method is called before the promise settles. If it rejects and no older snapshot can be used, the node stops.
+   * An earlier snapshot may still be read, and a promise of `ready` may be pending. If it rejects and no older snapshot can be used, the node stops.
    */
   load?(contents: AsyncIterable<Uint8Array>, snapshot: SnapshotId): Promise<void>
   /**
@@ -103,7 +118,7 @@ export interface StateMachine {
    */
   resume?(isUsable: (point: string) => Promise<boolean>): Promise<string | undefined>
   /**
-   * Backpressure. Raft asks before each `apply`, and while a returned promise is pending it applies nothing. A method that has
+   * Backpressure. Raft asks before each `apply`, and while a returned promise is pending it calls neither that nor `leadership`. A method that has
    * ever returned `undefined` is then asked again, until it returns that or a promise that resolves at once. After a promise of any other, Raft
    * calls `apply` once before it asks again, so the method may be `async`. The node still stores,
    * acknowledges and commits batches, so a leader should also hold back its proposals. A rejection stops the node.

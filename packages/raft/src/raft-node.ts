@@ -109,7 +109,8 @@ export interface RaftNode extends AsyncDisposable {
   snapshot(): Promise<SnapshotInfo | undefined>
   /**
    * Describes the applied position, with the voters and the sessions there, for `StateMachine.resume`. Call it in the same
-   * synchronous step that captures the state. Inside `apply`, it includes all batches of that call.
+   * synchronous step that captures the state. Inside `apply`, it includes all batches of that call, and with
+   * `awaitsApply` it does so until that call resolves. It has about 100 bytes for each voter, and 25 to 400 for each session.
    *
    * @returns opaque text; `undefined` before the first batch, and while a snapshot is loaded
    */
@@ -159,6 +160,9 @@ export interface RaftNode extends AsyncDisposable {
   readonly nextOffset: Offset
   /** Resolves with the cause when the node stops after a failure. Never settles after `close`. */
   readonly failed: Promise<Error>
-  /** Stops the node. A leader resigns first and notifies the voters. Close the log afterwards. Idempotent. */
+  /**
+   * Stops the node. A leader resigns first and notifies the voters. It waits for no promise of the state machine. Close the log
+   * afterwards. Idempotent.
+   */
   close(): Promise<void>
 }

@@ -80,6 +80,8 @@ export interface RaftStatus {
   readonly pendingWrite?: number
   /** Present on the leader while a follower needs this batch, which exceeds the frame limit, and cannot receive it in parts. */
   readonly oversizedBatch?: { readonly offset: Offset; readonly bytes: number }
+  /** Why the last snapshot that was due has failed. Present until the node has a newer snapshot; the log grows meanwhile. */
+  readonly snapshotFailure?: string
   /** Voters and observers as the leader sees them; empty elsewhere. */
   readonly replicas: readonly ReplicaStatus[]
 }

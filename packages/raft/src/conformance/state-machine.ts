@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { type Batch, BatchAttribute, nextOffset, type SnapshotId } from '@quorate/base'
+import { PieceReader } from '../driver/snapshots/piece-reader.ts'
 import type { StateMachine } from '../ports.ts'
 
 /** A new, empty state machine, and a way to compare it with another. */
 export interface StateMachineUnderTest {
   readonly stateMachine: StateMachine
-  /** The state that must be equal on every node, as plain data. */
+  /** The state that must be equal on every node, as plain data or a promise of it. */
   readonly state: () => unknown
 }
 
@@ -23,6 +24,7 @@ type Make = StateMachineConformanceOptions['create']
 
 interface Scenario {
   readonly name: string
+  readonly nameIfAwaited?: string
   readonly needsSnapshots?: boolean
   run(create: Make, batches: readonly Batch[]): Promise<void>
 }
@@ -41,23 +43,44 @@ function logOf(proposals: StateMachineConformanceOptions['proposals']): Batch[] 
   for (const [index, { payload, count }] of proposals.entries()) {
     if (index % half === 0) append(1 + index / half, BatchAttribute.control, controlPayload)
     // Copied, so that a state machine that modifies it fails only its own test.
-    append(1 + Math.floor(index / half), 0, payload.slice(), count)
+    append(1 + Math.floor(index / half), 0, Uint8Array.prototype.slice.call(payload), count)
   }
   return batches
+}
+
+/** Returns what Raft would wait for. */
+function apply(stateMachine: StateMachine, batches: readonly Batch[]): unknown {
+  const returned: unknown = stateMachine.apply(batches)
+  return stateMachine.awaitsApply === true ? returned : undefined
+}
+
+async function assertSameState(
+  actual: StateMachineUnderTest,
+  expected: StateMachineUnderTest,
+  message?: string,
+): Promise<void> {
+  assert.deepEqual(await actual.state(), await expected.state(), message)
 }
 
 /** A new state machine that has applied `batches`, `size` per call. */
 async function grown(create: Make, batches: readonly Batch[], size: number): Promise<StateMachineUnderTest> {
   const grown = await create()
-  for (let at = 0; at < batches.length; at += size) grown.stateMachine.apply(batches.slice(at, at + size))
+  for (let at = 0; at < batches.length; at += size)
+    await apply(grown.stateMachine, batches.slice(at, at + size))
   return grown
 }
 
-/** The pieces of a snapshot. Each is copied, because the producer may reuse its buffer. */
-async function takeSnapshot(stateMachine: StateMachine): Promise<Uint8Array[]> {
-  const pieces: Uint8Array[] = []
-  for await (const piece of stateMachine.snapshot?.() ?? []) pieces.push(piece.slice())
-  return pieces
+/** The pieces of a snapshot, read as Raft reads them. The batches `meanwhile` are applied after the first is requested. */
+async function takeSnapshot(stateMachine: StateMachine, meanwhile?: readonly Batch[]): Promise<Uint8Array[]> {
+  const reader = new PieceReader(stateMachine)
+  try {
+    if (meanwhile !== undefined) await apply(stateMachine, meanwhile)
+    const pieces: Uint8Array[] = []
+    for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) pieces.push(piece)
+    return pieces
+  } finally {
+    await reader.release()
+  }
 }
 
 async function* inPieces(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Array, void, undefined> {
@@ -84,7 +107,7 @@ const scenarios: readonly Scenario[] = [
     async run(create, batches) {
       const empty = await create()
       const full = await grown(create, batches, 1)
-      assert.notDeepEqual(full.state(), empty.state())
+      assert.notDeepEqual(await full.state(), await empty.state())
     },
   },
   {
@@ -92,15 +115,18 @@ const scenarios: readonly Scenario[] = [
     async run(create, batches) {
       const one = await grown(create, batches, 1)
       for (const size of [1, 2, 3, batches.length]) {
-        assert.deepEqual((await grown(create, batches, size)).state(), one.state(), `${size} in a call`)
+        await assertSameState(await grown(create, batches, size), one, `${size} in a call`)
       }
     },
   },
   {
     name: 'apply and leadership are synchronous',
+    nameIfAwaited: 'leadership is synchronous',
     async run(create, batches) {
       const { stateMachine } = await create()
-      assert.equal(stateMachine.apply(batches), undefined)
+      const returned: unknown = stateMachine.apply(batches)
+      if (stateMachine.awaitsApply === true) await returned
+      else assert.equal(returned, undefined, '`apply` must return nothing, unless `awaitsApply` is set')
       assert.equal(stateMachine.leadership({ epoch: 1, leaderId: 1 }), undefined)
     },
   },
@@ -111,10 +137,10 @@ const scenarios: readonly Scenario[] = [
       const told = await create()
       told.stateMachine.leadership({ epoch: 0, leaderId: undefined })
       for (const batch of batches) {
-        told.stateMachine.apply([batch])
+        await apply(told.stateMachine, [batch])
         told.stateMachine.leadership({ epoch: batch.epoch, leaderId: batch.baseOffset % 2 })
       }
-      assert.deepEqual(told.state(), plain.state())
+      await assertSameState(told, plain)
     },
   },
   {
@@ -135,7 +161,7 @@ const scenarios: readonly Scenario[] = [
       const original = await grown(create, batches, 1)
       for (const size of [1, 7, 1_000_000]) {
         const copy = await restored(create, batches, size)
-        assert.deepEqual(copy.state(), original.state(), `pieces of ${size} bytes`)
+        await assertSameState(copy, original, `pieces of ${size} bytes`)
       }
     },
   },
@@ -146,8 +172,8 @@ const scenarios: readonly Scenario[] = [
       const whole = await grown(create, batches, 1)
       for (let at = 1; at < batches.length; at += 1) {
         const copy = await restored(create, batches.slice(0, at))
-        copy.stateMachine.apply(batches.slice(at))
-        assert.deepEqual(copy.state(), whole.state(), `a snapshot after ${at} batches`)
+        await apply(copy.stateMachine, batches.slice(at))
+        await assertSameState(copy, whole, `a snapshot after ${at} batches`)
       }
     },
   },
@@ -159,22 +185,21 @@ const scenarios: readonly Scenario[] = [
       const bytes = Buffer.concat(await takeSnapshot((await grown(create, batches, 1)).stateMachine))
       const target = await grown(create, first, 1)
       await target.stateMachine.load?.(inPieces(bytes, 64), idAfter(batches))
-      assert.deepEqual(target.state(), (await grown(create, batches, 1)).state())
+      await assertSameState(target, await grown(create, batches, 1))
     },
   },
   {
     name: 'a snapshot excludes batches that are applied while it is taken',
     needsSnapshots: true,
     async run(create, batches) {
-      const first = batches.slice(0, Math.ceil(batches.length / 2))
-      const source = await grown(create, first, 1)
-      const pieces = source.stateMachine.snapshot?.() ?? []
-      source.stateMachine.apply(batches.slice(first.length))
-      const taken: Uint8Array[] = []
-      for await (const piece of pieces) taken.push(piece.slice())
-      const target = await create()
-      await target.stateMachine.load?.(inPieces(Buffer.concat(taken), 64), idAfter(first))
-      assert.deepEqual(target.state(), (await grown(create, first, 1)).state())
+      for (let at = 1; at < batches.length; at += 1) {
+        const first = batches.slice(0, at)
+        const taken = await takeSnapshot((await grown(create, first, 1)).stateMachine, batches.slice(at))
+        const target = await create()
+        await target.stateMachine.load?.(inPieces(Buffer.concat(taken), 64), idAfter(first))
+        const message = `a snapshot after ${at} batches has later ones; capture the state before the first \`yield\` or \`await\``
+        await assertSameState(target, await grown(create, first, 1), message)
+      }
     },
   },
   {
@@ -202,6 +227,7 @@ export async function stateMachineConformance({
   const makesSnapshots = stateMachine.snapshot !== undefined || stateMachine.load !== undefined
   for (const scenario of scenarios) {
     if (scenario.needsSnapshots && !makesSnapshots) continue
-    test(scenario.name, () => scenario.run(create, logOf(proposals)))
+    const name = stateMachine.awaitsApply === true ? (scenario.nameIfAwaited ?? scenario.name) : scenario.name
+    test(name, () => scenario.run(create, logOf(proposals)))
   }
 }

@@ -13,6 +13,7 @@ export interface NodeParts {
   readonly catchUpBytes: number | undefined
   readonly pendingWrite: number | undefined
   readonly oversizedBatch: RaftStatus['oversizedBatch']
+  readonly snapshotFailure: string | undefined
   /** Milliseconds on the node's clock. */
   readonly nowMs: number
 }
@@ -26,6 +27,7 @@ export function describeNode({
   catchUpBytes,
   pendingWrite,
   oversizedBatch,
+  snapshotFailure,
   nowMs,
 }: NodeParts): RaftStatus {
   const { id, directoryId, clusterId } = options
@@ -59,6 +61,7 @@ export function describeNode({
     ...(catchUpBytes !== undefined && core.role !== 'leader' && { catchUpBytes }),
     ...(pendingWrite !== undefined && { pendingWrite }),
     ...(oversizedBatch !== undefined && core.role === 'leader' && { oversizedBatch }),
+    ...(snapshotFailure !== undefined && { snapshotFailure }),
     replicas: core.progress.map((replica) => ({
       id: replica.id,
       directoryId: replica.directoryId,

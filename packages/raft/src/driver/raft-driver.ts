@@ -119,7 +119,7 @@ export class RaftDriver implements RaftNode {
   }
 
   status(): RaftStatus {
-    const { core, delivery, fitness, peers, requests, storage } = this.#parts
+    const { core, delivery, fitness, peers, requests, snapshots, storage } = this.#parts
     const nowMs = this.#options.clock.now()
     return describeNode({
       core,
@@ -129,6 +129,7 @@ export class RaftDriver implements RaftNode {
       catchUpBytes: peers.fetches.catchUpBytes,
       pendingWrite: storage.pendingWrite,
       oversizedBatch: requests.oversizedBatch,
+      snapshotFailure: snapshots.failure,
       nowMs,
     })
   }

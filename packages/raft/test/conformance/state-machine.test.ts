@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import type { Batch } from '@quorate/base'
 import t from 'tap'
 import { stateMachineConformance } from '../../src/conformance/index.ts'
@@ -105,6 +106,7 @@ t.test('the suite rejects faulty state machines', async (t) => {
     }),
     'a snapshot excludes batches that are applied while it is taken': (machine) => ({
       *snapshot() {
+        yield new Uint8Array()
         yield* machine.snapshot()
       },
     }),
@@ -119,6 +121,54 @@ t.test('the suite rejects faulty state machines', async (t) => {
   for (const [name, change] of Object.entries(broken)) {
     t.ok((await failing(() => registers(change))).includes(name), name)
   }
+})
+
+t.test('a generator must capture the state before its first yield or await', async (t) => {
+  const early = (machine: Registers) => ({
+    async *snapshot() {
+      const pieces = machine.snapshot()
+      await setImmediate()
+      yield* pieces
+    },
+  })
+  const late = (machine: Registers) => ({
+    async *snapshot() {
+      await Promise.resolve()
+      yield* machine.snapshot()
+    },
+  })
+  t.same(await failing(() => registers(early)), [])
+  t.same(await failing(() => registers(late)), [
+    'a snapshot excludes batches that are applied while it is taken',
+  ])
+})
+
+t.test('a snapshot may refill one Buffer', async (t) => {
+  const refilling = (machine: Registers) => ({
+    *snapshot() {
+      const buffer = Buffer.alloc(1)
+      for (const byte of machine.snapshot()[0]!) yield buffer.fill(byte)
+    },
+  })
+  t.same(await failing(() => registers(refilling)), [])
+})
+
+t.test('with awaitsApply, the state must be complete when the promise resolves', async (t) => {
+  const awaited = (machine: Registers) => ({
+    awaitsApply: true,
+    apply: (batches: readonly Batch[]) => setImmediate().then(() => machine.apply(batches)) as never,
+  })
+  const early = (machine: Registers) => ({
+    awaitsApply: true,
+    apply: (batches: readonly Batch[]) => void setImmediate().then(() => machine.apply(batches)),
+  })
+  const readsLater = () => {
+    const { stateMachine, state } = registers(awaited)
+    return { stateMachine, state: (async () => state()) as never }
+  }
+  t.same(await failing(() => registers(awaited)), [])
+  t.same(await failing(readsLater), [])
+  t.notSame(await failing(() => registers(early)), [])
 })
 
 t.test('a state machine without snapshots is not asked for them', async (t) => {

@@ -40,7 +40,11 @@ export class Proposer {
     const { session } = proposed
     if (session === undefined) return this.#add(payload, 0, proposed)
     const first = sessions.find(session, { epoch: loop.core.epoch, appliedOffset: delivery.appliedOffset })
-    if (first !== undefined) return new WatchedProposal(outcomes, first.position, first.isCommitted)
+    if (first !== undefined) {
+      // The sessions already have the batches of an awaited `apply`, whose outcomes must wait for it.
+      const isApplied = first.isCommitted && first.position.baseOffset < delivery.appliedOffset
+      return new WatchedProposal(outcomes, first.position, isApplied)
+    }
     const proposal = this.#add(withHeader(session, payload), inSession, proposed)
     sessions.appended(session, proposal)
     return proposal

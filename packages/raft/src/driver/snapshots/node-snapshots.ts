@@ -73,11 +73,16 @@ export class NodeSnapshots {
     return this.#resumed?.position.offset
   }
 
+  /** See `RaftStatus.snapshotFailure`. */
+  get failure(): string | undefined {
+    return this.#parts?.keeper.failure
+  }
+
   /** See `RaftNode.resumePoint`. */
   resumePoint(): string | undefined {
     const { delivery, options } = this.#options
-    const { position } = delivery
-    if (!this.#hasBegun || delivery.isReplacing || position.offset === 0) return undefined
+    const position = delivery.delivered
+    if (!this.#hasBegun || position === undefined || position.offset === 0) return undefined
     const preamble = preambleAt(this.#options, position.offset)
     const bytesSinceSnapshot = this.#parts?.keeper.bytesSince ?? 0
     return encodeResumePoint({ directoryId: options.directoryId, position, preamble, bytesSinceSnapshot })

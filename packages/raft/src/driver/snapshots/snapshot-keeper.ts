@@ -1,10 +1,19 @@
-import { assertInvariant, type Cancel, type Offset, type SnapshotInfo, type Snapshots } from '@quorate/base'
+import {
+  assertInvariant,
+  type Cancel,
+  isInstance,
+  type Offset,
+  raceSignal,
+  type SnapshotInfo,
+  type Snapshots,
+} from '@quorate/base'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import type { SessionTable } from '../sessions/session-table.ts'
 import type { Delivery, Position } from '../state-machine/delivery.ts'
-import { inBlocks, piecesOf, untilAborted } from './in-blocks.ts'
+import { inBlocks } from './in-blocks.ts'
+import { PieceReader } from './piece-reader.ts'
 import { encodePreamble, type SnapshotPreamble } from './preamble.ts'
 import type { SnapshotAnswers } from './snapshot-answers.ts'
 import { createSnapshot, findSnapshot, nameOf } from './stored-snapshots.ts'
@@ -38,6 +47,11 @@ export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions
   #bytesSince = 0
   #making: Promise<SnapshotInfo> | undefined
+  /** The interval has elapsed during an awaited `apply`. */
+  #isDue = false
+  /** The result of the calls of `make` that wait for an awaited `apply`. */
+  #requested: PromiseWithResolvers<SnapshotInfo | undefined> | undefined
+  #failure: string | undefined
   #cancelTimer: Cancel | undefined
   readonly #stopped = new AbortController()
 
@@ -59,6 +73,7 @@ export class SnapshotKeeper {
   /** The state machine applied this many more bytes, and is idle. */
   applied(bytes: number): void {
     this.#bytesSince += bytes
+    if (this.#isDue || this.#requested !== undefined) this.#makePostponed()
     const { options, snapshots } = this.#options
     if (this.#bytesSince < options.snapshotIntervalBytes) return
     const scale = (snapshots.latest?.bytes ?? 0) / largeSnapshotBytes
@@ -70,9 +85,15 @@ export class SnapshotKeeper {
     return this.#bytesSince
   }
 
+  /** See `RaftStatus.snapshotFailure`. */
+  get failure(): string | undefined {
+    return this.#failure
+  }
+
   /** The state was replaced by one that is this many bytes of the log after the last snapshot. */
   replaced(bytesSince = 0): void {
     this.#bytesSince = bytesSince
+    this.#failure = undefined
   }
 
   /**
@@ -84,18 +105,28 @@ export class SnapshotKeeper {
   async make(): Promise<SnapshotInfo | undefined> {
     // A snapshot in progress may be older than this call.
     while (this.#making !== undefined) await this.#making.catch(() => undefined)
-    const position = this.#options.delivery.position
+    const { delivery } = this.#options
+    const { signal } = this.#stopped
+    if (delivery.isReplacing) return raceSignal(delivery.replaced, signal).then(() => this.make())
+    if (delivery.isApplying) return raceSignal((this.#requested ??= Promise.withResolvers()).promise, signal)
+    const { position } = delivery
     if (position.offset === 0) return undefined
     return this.#existing(position) ?? this.#begin(position)
   }
 
   /** Takes a snapshot of exactly the applied state. It is written after the one in progress. */
   makeAtOnce(): void {
-    const position = this.#options.delivery.position
-    if (this.#isStopped || this.#existing(position) !== undefined) return
-    this.#begin(position).catch((error: unknown) => {
-      const { logger } = this.#options.options
-      if (!this.#isStopped) logger.error({ err: error, ...position }, 'no snapshot was made')
+    const { delivery, options } = this.#options
+    const { position, replaced } = delivery
+    if (this.#isStopped || delivery.isReplacing || this.#existing(position) !== undefined) return
+    this.#begin(position).catch((err: unknown) => {
+      if (this.#isStopped) return
+      // `load` may take away what the iterator reads, and the leader's snapshot is newer anyway.
+      if (delivery.replaced !== replaced)
+        return options.logger.info({ err, ...position }, "the leader's snapshot has overtaken this node's")
+      this.#failure = messageOf(err)
+      const message = `no snapshot was made, so the log grows: ${this.#failure}`
+      options.logger.error({ code: 'SNAPSHOT_FAILED', err, ...position }, message)
     })
   }
 
@@ -127,9 +158,21 @@ export class SnapshotKeeper {
     return this.#stopped.signal.aborted
   }
 
+  /** A busy state machine is idle only in this step: a promise job would run after the next `apply` has begun. */
+  #makePostponed(): void {
+    const requested = this.#requested
+    const isDue = this.#isDue
+    this.#requested = undefined
+    this.#isDue = false
+    requested?.resolve(this.make())
+    if (isDue) this.#makeUnasked()
+  }
+
   #makeUnasked(): void {
     const { delivery, loop, options } = this.#options
-    if (this.#making !== undefined || delivery.appliedOffset === 0) return
+    if (this.#making !== undefined || delivery.isReplacing) return
+    this.#isDue = delivery.isApplying
+    if (this.#isDue || delivery.appliedOffset === 0) return
     try {
       if (options.stateMachine.canSnapshot?.() === false) return
     } catch (error) {
@@ -145,22 +188,38 @@ export class SnapshotKeeper {
 
   #begin(position: Position): Promise<SnapshotInfo> {
     this.#bytesSince = 0
-    const making = this.#write(position, this.#making)
+    const making = this.#take(position, this.#making)
     this.#making = making
     return making.finally(() => {
       if (this.#making === making) this.#making = undefined
     })
   }
 
+  async #take(position: Position, earlier: Promise<unknown> | undefined): Promise<SnapshotInfo> {
+    const { stateMachine, logger } = this.#options.options
+    // Captured before the first await, so that the state matches the position.
+    const header = encodePreamble(preambleAt(this.#options, position.offset))
+    const pieces = new PieceReader(stateMachine)
+    try {
+      if (earlier !== undefined) await earlier.catch(() => undefined)
+      return await this.#write(position, header, pieces)
+    } catch (error) {
+      const released = pieces.release().catch((err: unknown) => {
+        const message = `cannot close the iterator of an abandoned snapshot: ${messageOf(err)}`
+        logger.error({ code: 'SNAPSHOT_FAILED', err, ...position }, message)
+      })
+      // The next snapshot may need what this one holds. `close` does not wait, because `return` queues behind a pending `next`.
+      await raceSignal(released, this.#stopped.signal).catch(() => undefined)
+      throw error
+    }
+  }
+
   async #write(
     { offset, epoch, timestampMs }: Position,
-    earlier: Promise<unknown> | undefined,
+    header: Uint8Array,
+    pieces: PieceReader,
   ): Promise<SnapshotInfo> {
     const { snapshots, options } = this.#options
-    // Captured before the first await, so that the state matches the position.
-    const header = encodePreamble(preambleAt(this.#options, offset))
-    const pieces = piecesOf(options.stateMachine)
-    if (earlier !== undefined) await earlier.catch(() => undefined)
     const writer = await createSnapshot(snapshots, { endOffset: offset, epoch, timestampMs })
     try {
       await writer.write(header)
@@ -168,11 +227,12 @@ export class SnapshotKeeper {
       // A busy node may apply far more than a block during each write, and the snapshot must keep up with the log.
       const blockBytes = (): number =>
         Math.max(minBlockBytes, Math.min(this.#bytesSince - writtenBytes, maxBlockBytes))
-      for await (const block of untilAborted(inBlocks(pieces, blockBytes), this.#stopped.signal)) {
+      for await (const block of inBlocks(pieces, blockBytes, this.#stopped.signal)) {
         await writer.write(block)
         writtenBytes += block.byteLength
       }
       const made = await writer.finish()
+      this.#failure = undefined
       options.logger.info({ endOffset: offset, epoch, bytes: made.bytes }, 'made a snapshot')
       await this.#retain(made)
       options.stateMachine.snapshotMade?.(nameOf(made))
@@ -210,6 +270,11 @@ export class SnapshotKeeper {
     if (start === undefined) return
     await options.log.deleteBefore(start.endOffset).catch((error: unknown) => loop.fail(error as Error))
   }
+}
+
+/** A process warning has no fields, so its message must have the cause. */
+function messageOf(error: unknown): string {
+  return isInstance(error, Error) ? error.message : String(error)
 }
 
 /** Raft's own data for a snapshot or a checkpoint of the applied state, which ends at `offset`. */

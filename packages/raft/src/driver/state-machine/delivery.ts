@@ -62,7 +62,10 @@ export interface DeliveryOptions {
  */
 export class Delivery {
   readonly #options: DeliveryOptions
+  readonly #awaitsApply: boolean
   #position = beginning
+  /** Where an awaited `apply` ends, until it resolves. */
+  #pending: Position | undefined
   #committedOffset: Offset = 0
   /** The read-ahead. It is usable only if it starts at the state machine's position. */
   #read: readonly Batch[] = []
@@ -85,6 +88,7 @@ export class Delivery {
 
   constructor(options: DeliveryOptions) {
     this.#options = options
+    this.#awaitsApply = options.stateMachine.awaitsApply === true
   }
 
   get position(): Position {
@@ -94,6 +98,16 @@ export class Delivery {
   /** The state machine has applied everything before this offset. */
   get appliedOffset(): Offset {
     return this.#position.offset
+  }
+
+  /** The position after the last call of `apply`, even if that is pending; `undefined` once a replacement has taken over. */
+  get delivered(): Position | undefined {
+    return this.#pending ?? (this.isReplacing ? undefined : this.#position)
+  }
+
+  /** Whether an awaited `apply` is pending. The state then matches no position. */
+  get isApplying(): boolean {
+    return this.#pending !== undefined
   }
 
   /** Whether the state is being replaced. Nothing is delivered meanwhile. */
@@ -112,7 +126,7 @@ export class Delivery {
     return this.#leadership === undefined
   }
 
-  /** Settles when no replacement is in progress. */
+  /** Settles when no replacement is in progress. Each replacement has its own promise. */
   get replaced(): Promise<void> {
     return this.#replaced
   }
@@ -122,8 +136,9 @@ export class Delivery {
     this.#committedOffset = highWatermark
     this.#run()
     this.#noteLag()
-    // Unless the state machine is loading a snapshot or has paused, it is about to read the pending batches.
-    this.#options.storage.evict(this.isReplacing || this.#isPaused ? Infinity : this.appliedOffset)
+    // A state machine that Raft waits for may take any time. Any other is about to read the pending batches.
+    const isWaiting = this.isReplacing || this.#isPaused || this.#pending !== undefined
+    this.#options.storage.evict(isWaiting ? Infinity : this.appliedOffset)
   }
 
   /** Leadership changed; `epochStart` is set if this node leads. */
@@ -133,13 +148,16 @@ export class Delivery {
   }
 
   /**
-   * Replaces the whole state with `load`, after any replacement in progress, and resumes from the position that it returns.
+   * Replaces the whole state with `load`, after any replacement or `apply` in progress, and resumes from the position that it returns.
    *
    * @throws what `load` throws; nothing more is delivered then
    */
   replace(load: () => Promise<Position>): Promise<void> {
     this.#replacements += 1
     const replaced = this.#replaced.then(async () => {
+      // The wait rejects only when delivery stops.
+      if (this.#pending !== undefined)
+        await this.applied(this.#pending.offset, undefined).catch(() => undefined)
       if (this.#isStopped) return
       const position = await load()
       assertInvariant(position.offset >= this.#position.offset, 'a state machine never goes back')
@@ -190,7 +208,8 @@ export class Delivery {
         if (isInstance(batches, Promise)) return this.#resumeAfter(this.#takeLater(batches))
         this.#take(batches, this.#committedOffset)
       }
-      if (this.#read.length > 0) this.#applyPiece()
+      const applying = this.#read.length > 0 ? this.#applyPiece() : undefined
+      if (applying !== undefined) return this.#resumeAfter(applying, startMs)
     }
     this.#isBusy = false
   }
@@ -242,8 +261,8 @@ export class Delivery {
     this.#read = batches
   }
 
-  /** Delivers one call's worth of the read-ahead. */
-  #applyPiece(): void {
+  /** Delivers one call's worth of the read-ahead. @returns what to wait for, if `apply` is awaited */
+  #applyPiece(): Promise<void> | undefined {
     this.#pause = undefined
     let count = 0
     let bytes = 0
@@ -259,9 +278,28 @@ export class Delivery {
     this.#read = this.#read.slice(count)
     const last = batches.at(-1)!
     const { epoch, timestampMs } = last
-    this.#position = { offset: nextOffset(last), epoch, timestampMs }
+    const end = { offset: nextOffset(last), epoch, timestampMs }
+    if (this.#awaitsApply) return this.#applyAwaited(batches, end, bytes, isAtBoundary)
+    this.#position = end
     assertDone('apply', this.#options.stateMachine.apply(this.#unpack(batches)))
     this.#reached(this.appliedOffset)
+    this.#options.onApplied(bytes, isAtBoundary)
+    return undefined
+  }
+
+  async #applyAwaited(
+    batches: readonly Batch[],
+    end: Position,
+    bytes: number,
+    isAtBoundary: boolean,
+  ): Promise<void> {
+    this.#pending = end
+    const applying: unknown = this.#options.stateMachine.apply(this.#unpack(batches))
+    await applying
+    if (this.#isStopped) return
+    this.#pending = undefined
+    this.#position = end
+    this.#reached(end.offset)
     this.#options.onApplied(bytes, isAtBoundary)
   }
 
@@ -295,9 +333,10 @@ export class Delivery {
 }
 
 /** An `async` method may not have done its work when it returns, and its errors would go unnoticed. */
-function assertDone(method: string, returned: unknown): void {
+function assertDone(method: 'apply' | 'leadership', returned: unknown): void {
   if (!isInstance(returned, Promise)) return
   returned.catch(() => undefined)
-  const message = `\`${method}\` of the state machine returned a promise; it must be synchronous`
+  const remedy = method === 'apply' ? ', unless the state machine has `awaitsApply: true`' : ''
+  const message = `\`${method}\` of the state machine returned a promise; it must be synchronous${remedy}`
   throw new RaftError('RAFT_STATE_MACHINE_INVALID', message)
 }

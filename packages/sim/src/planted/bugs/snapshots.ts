@@ -36,9 +36,29 @@ export const snapshotBugs: readonly PlantedBug[] = [
     name: 'makes a snapshot of a later state than it says',
     edits: [
       {
+        file: 'driver/snapshots/piece-reader.ts',
+        find: 'this.#first = this.#read()\n    // `next` reports it, which may be called much later.\n    this.#first.catch(() => undefined)',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'takes a snapshot during an awaited apply',
+    edits: [
+      {
         file: 'driver/snapshots/snapshot-keeper.ts',
-        find: 'const pieces = piecesOf(options.stateMachine)',
-        replace: 'const pieces = (async function* () { yield* piecesOf(options.stateMachine) })()',
+        find: 'this.#isDue = delivery.isApplying',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'settles outcomes before an awaited apply resolves',
+    edits: [
+      {
+        file: 'driver/state-machine/delivery.ts',
+        find: 'await applying\n',
+        replace: 'this.#reached(end.offset)\n    await applying\n',
       },
     ],
   },

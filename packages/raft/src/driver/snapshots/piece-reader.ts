@@ -1,0 +1,81 @@
+import { isInstance } from '@quorate/base'
+import { RaftError } from '../../errors.ts'
+import type { StateMachine } from '../../ports.ts'
+
+/**
+ * Reads the pieces of one call of `StateMachine.snapshot`.
+ *
+ * The constructor requests the first piece, because the body of a generator does not run before that. Any later, the generator
+ * would capture batches that the snapshot's offset does not cover, and a restart would apply them twice.
+ */
+export class PieceReader {
+  readonly #iterator: Iterator<unknown> | AsyncIterator<unknown>
+  readonly #isAsync: boolean
+  #first: Promise<Uint8Array | undefined> | undefined
+  #isFinished = false
+
+  /**
+   * @throws what `snapshot` throws; RAFT_STATE_MACHINE_INVALID if it returns anything but an iterable: `undefined` would count as
+   *   an empty state, and the log would be compacted
+   */
+  constructor(stateMachine: StateMachine) {
+    const pieces: unknown = stateMachine.snapshot?.()
+    if (!isPieces(pieces)) {
+      // An unhandled rejection of an `async snapshot` would end the process.
+      if (isInstance(pieces, Promise)) pieces.catch(() => undefined)
+      throw invalid(`an iterable of pieces of bytes, not ${typeOf(pieces)}`)
+    }
+    this.#isAsync = Symbol.asyncIterator in pieces
+    this.#iterator =
+      Symbol.asyncIterator in pieces ? pieces[Symbol.asyncIterator]() : pieces[Symbol.iterator]()
+    this.#first = this.#read()
+    // `next` reports it, which may be called much later.
+    this.#first.catch(() => undefined)
+  }
+
+  /**
+   * A copy of the next piece, or `undefined` after the last.
+   *
+   * @throws what the iterator throws; RAFT_STATE_MACHINE_INVALID for a piece that is not a Uint8Array
+   */
+  next(): Promise<Uint8Array | undefined> {
+    const first = this.#first
+    this.#first = undefined
+    return first ?? this.#read()
+  }
+
+  /** Lets an unfinished iterator release what it holds. @throws what its `return` throws */
+  async release(): Promise<void> {
+    if (this.#isFinished) return
+    this.#isFinished = true
+    await this.#iterator.return?.()
+  }
+
+  async #read(): Promise<Uint8Array | undefined> {
+    if (this.#isFinished) return undefined
+    const result = this.#iterator.next()
+    const step = this.#isAsync ? await result : (result as IteratorResult<unknown>)
+    if (step.done === true) {
+      this.#isFinished = true
+      return undefined
+    }
+    // As in `for await`, a synchronous iterator may yield promises.
+    const piece: unknown = step.value instanceof Uint8Array ? step.value : await step.value
+    if (!(piece instanceof Uint8Array)) throw invalid(`pieces that are Uint8Arrays, not ${typeOf(piece)}`)
+    // The state machine may reuse or modify its buffer. `slice` of a Buffer would not copy.
+    return new Uint8Array(piece)
+  }
+}
+
+function isPieces(value: unknown): value is Iterable<unknown> | AsyncIterable<unknown> {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false
+  return Symbol.iterator in value || Symbol.asyncIterator in value
+}
+
+function typeOf(value: unknown): string {
+  return value?.constructor.name ?? String(value)
+}
+
+function invalid(expected: string): RaftError {
+  return new RaftError('RAFT_STATE_MACHINE_INVALID', `\`snapshot\` has to return ${expected}`)
+}

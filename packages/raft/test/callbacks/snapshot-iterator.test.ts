@@ -1,0 +1,154 @@
+import type { Batch } from '@quorate/base'
+import { openMemorySnapshots } from '@quorate/log/memory'
+import t, { type Test } from 'tap'
+import {
+  type Any,
+  fail,
+  failure,
+  hang,
+  loggerOf,
+  record,
+  reject,
+} from '../../../base/test/support/recorder.ts'
+import { oneVoter, textsOf } from './voter.ts'
+
+/** Snapshots whose `create` first waits for `before`. */
+async function snapshotsWith(t: Test, before: () => Promise<unknown>) {
+  const snapshots = await openMemorySnapshots()
+  t.teardown(() => snapshots.close())
+  const create = snapshots.create.bind(snapshots)
+  return Object.assign(snapshots, { create: (snapshot: Any) => before().then(() => create(snapshot)) })
+}
+
+/** An endless iterable that records the calls of its `return`. */
+function endless(next: () => unknown, end: () => unknown = () => ({ done: true })) {
+  const iterator = { next, return: record(end) }
+  return { ended: iterator.return, snapshot: () => ({ [Symbol.asyncIterator]: () => iterator }) }
+}
+
+const piece = async () => ({ value: Buffer.from('state') })
+const reported = (write: Any): string[] =>
+  write.calls.filter(([{ code }]: Any) => code === 'SNAPSHOT_FAILED').map(([, message]: Any) => message)
+
+const counters = {
+  generator: (count: Uint8Array) =>
+    function* () {
+      yield Uint8Array.from(count)
+    },
+  'async generator': (count: Uint8Array) =>
+    async function* () {
+      yield Uint8Array.from(count)
+    },
+  'generator of its live buffer': (count: Uint8Array) =>
+    function* () {
+      yield count
+    },
+  'generator of promises': (count: Uint8Array) =>
+    function* () {
+      yield Promise.resolve(Uint8Array.from(count))
+    },
+}
+
+for (const [form, snapshotOf] of Object.entries(counters)) {
+  t.test(`a snapshot that is a ${form} lacks the writes that arrive while its file is created`, async (t) => {
+    const created = Promise.withResolvers<void>()
+    const snapshots = await snapshotsWith(t, () => created.promise)
+    const { clock, open } = oneVoter(t)
+    const start = async () => {
+      const count = new Uint8Array(1)
+      const methods = {
+        apply: (batches: Batch[]) => void (count[0]! += textsOf(batches).length),
+        snapshot: snapshotOf(count),
+        load: async (contents: AsyncIterable<Uint8Array>) =>
+          count.set(Buffer.concat(await Array.fromAsync(contents))),
+      }
+      return { ...(await open(methods, { snapshots })), count }
+    }
+    const first = await start()
+    await first.write('a')
+    const taken = first.raft.snapshot()
+    await first.write('b')
+    created.resolve()
+    await clock.settle(taken)
+    await first.close()
+    t.equal((await start()).count[0], 2)
+  })
+}
+
+t.test('the iterator is returned if the file cannot be created', async (t) => {
+  const { snapshot, ended } = endless(piece)
+  const node = await oneVoter(t).open({ snapshot }, { snapshots: await snapshotsWith(t, reject) })
+  await t.rejects(node.snapshot(), failure)
+  t.equal(ended.calls.length, 1)
+})
+
+t.test('the iterator is returned after a piece that is not bytes', async (t) => {
+  const { snapshot, ended } = endless(async () => ({ value: 'text' }))
+  const node = await oneVoter(t).open({ snapshot })
+  await t.rejects(node.snapshot(), { code: 'RAFT_STATE_MACHINE_INVALID' })
+  t.equal(ended.calls.length, 1)
+})
+
+t.test('close returns the iterator, and waits neither for that nor for a piece', async (t) => {
+  const { snapshot, ended } = endless(hang, hang)
+  const { clock, open } = oneVoter(t)
+  const node = await open({ snapshot })
+  const abandoned = t.rejects(node.raft.snapshot(), { code: 'RAFT_CLOSED' })
+  await clock.advance(100)
+  await node.close()
+  await abandoned
+  t.equal(ended.calls.length, 1)
+})
+
+t.test('an iterator that has finished is not returned', async (t) => {
+  const { snapshot, ended } = endless(async () => ({ done: true }))
+  await (await oneVoter(t).open({ snapshot })).snapshot()
+  t.strictSame(ended.calls, [])
+})
+
+t.test('a failure of return is reported beside that of the snapshot', async (t) => {
+  for (const end of [fail, reject]) {
+    const write = record()
+    const { snapshot } = endless(async () => ({ value: 'text' }), end)
+    const node = await oneVoter(t).open({ snapshot }, { logger: loggerOf(write) })
+    await t.rejects(node.snapshot(), { code: 'RAFT_STATE_MACHINE_INVALID' })
+    t.match(reported(write), [/cannot close the iterator.*the callback has failed/])
+  }
+})
+
+t.test('the status has the cause of a failed snapshot until one succeeds', async (t) => {
+  let snapshot: () => unknown = fail
+  const node = await oneVoter(t).open({ snapshot: () => snapshot() }, { snapshotIntervalBytes: 1 })
+  t.equal(node.raft.status().snapshotFailure, failure.message)
+  snapshot = () => []
+  await node.snapshot()
+  t.equal(node.raft.status().snapshotFailure, undefined)
+})
+
+t.test('no snapshot begins during load, by time or on request', async (t) => {
+  const { clock, quorum, open } = oneVoter(t)
+  const leader = await open({}, { snapshotRetainCount: 1 })
+  const [read, loaded] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const snapshot = record(async function* () {
+    await read.promise
+    yield* []
+    if (snapshot.calls.length === 1) fail()
+  })
+  const load = record((contents) => Array.fromAsync(contents).then(() => loaded.promise))
+  const write = record()
+  const options = { id: 2, snapshotIntervalMs: 300, logger: loggerOf(write) }
+  const { raft } = await open({ snapshot, load }, options)
+  const requested = raft.snapshot()
+  quorum.network.isolate(2)
+  await clock.advance(1_000)
+  await leader.write('a')
+  const { endOffset } = (await leader.snapshot())!
+  quorum.network.reconnect(2)
+  await clock.settle(load.called())
+  read.resolve()
+  await clock.advance(1_000)
+  t.equal(snapshot.calls.length, 1, 'only the one that began before')
+  loaded.resolve()
+  t.has(await clock.settle(requested), { endOffset })
+  t.strictSame(reported(write), [], 'a snapshot that fails beside load is no fault')
+})
