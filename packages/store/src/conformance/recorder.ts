@@ -22,8 +22,12 @@ export class Recorder implements Follower {
     this.#look()
   }
 
-  async *snapshot(): AsyncGenerator<Uint8Array, void, undefined> {
-    yield Buffer.from(JSON.stringify(this.batches))
+  snapshot(): AsyncIterable<Uint8Array> {
+    // A backend may read the pieces after further batches.
+    const bytes = Buffer.from(JSON.stringify(this.batches))
+    return (async function* () {
+      yield bytes
+    })()
   }
 
   snapshotMade: Follower['snapshotMade'] = () => {

@@ -66,7 +66,7 @@ export async function watchPeers(given: CheckPeersOptions): Promise<void> {
 export function notAVoter(id: NodeId): string {
   return (
     `node ${id} is listed in \`peers\` but is not a voter on this directory, so it adds no fault tolerance. ` +
-    'Call `members.join()`, or, if this directory has never voted, open it with `autoJoin: true`. If it was removed on purpose, take it out of `peers`'
+    'Call `members.join()`, run `quorate quorum add-voter`, or, if this directory has never voted, open it with `autoJoin: true`. If it was removed on purpose, take it out of `peers`'
   )
 }
 

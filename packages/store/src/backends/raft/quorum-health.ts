@@ -53,6 +53,10 @@ export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generat
     const message = `the batch at offset ${offset} has ${bytes} bytes, which exceeds the transport's frame limit, and a node that needs it cannot receive it in parts; upgrade that node, or raise the limit`
     yield { code: 'STORE_BATCH_EXCEEDS_FRAME', message, details: { offset, bytes } }
   }
+  if (status.snapshotFailure !== undefined) {
+    const message = `cannot save a snapshot; retrying after the next snapshot interval: ${status.snapshotFailure}`
+    yield { code: 'STORE_MAINTENANCE_FAILED', message, details: { task: 'snapshot' } }
+  }
   if (leaderId !== id) return
   for (const voter of status.voters) {
     const trouble = voter.id === id ? undefined : troubleOfVoter(voter.id, status)
