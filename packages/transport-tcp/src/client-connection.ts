@@ -5,6 +5,7 @@ import { connect, type Socket, type TcpNetConnectOpts } from 'node:net'
 import type { HostAndPort } from './address.ts'
 import { Channel } from './channel.ts'
 import { connectError } from './errors.ts'
+import { NameLookup } from './name-lookup.ts'
 import type { ResolvedTcpOptions } from './options.ts'
 import { ProgressWatch } from './progress-watch.ts'
 import type { SecureConnector } from './tls/secure-connector.ts'
@@ -40,7 +41,8 @@ export async function openConnection(
     channel.receive(buffer.subarray(0, bytes))
     return true
   }
-  const target: TcpNetConnectOpts = { ...to, onread: { buffer, callback } }
+  const name = new NameLookup()
+  const target: TcpNetConnectOpts = { ...to, lookup: name.lookup, onread: { buffer, callback } }
   const socket: Socket = secure === undefined ? connect(target) : secure.connect(target)
   const settings = { remoteAddress: address, chunksAreReused: true, allowsSlowFrames: true }
   const channel = new Channel(socket, settings, options, {
@@ -80,7 +82,9 @@ export async function openConnection(
     channel.fail(
       new TransportError(
         'TRANSPORT_UNREACHABLE',
-        `no response from ${address} within ${connectTimeoutMs} ms`,
+        name.isPending
+          ? `the name of ${address} was not resolved within ${connectTimeoutMs} ms`
+          : `no response from ${address} within ${connectTimeoutMs} ms`,
       ),
     ),
   )
@@ -91,6 +95,7 @@ export async function openConnection(
     return end
   } finally {
     cancelTimer()
+    name.leave()
     signal?.removeEventListener('abort', abort)
   }
 }
