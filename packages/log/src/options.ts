@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { backgroundClock } from '@quorate/base'
 import type { Clock } from '@quorate/base'
 import { z } from 'zod'
@@ -21,8 +22,14 @@ export const nameSchema = z
   .string()
   .refine((name) => Buffer.byteLength(name) <= 254, 'must not be longer than 254 bytes')
 
+/** A path is resolved at once, because the working directory may change while it is in use. */
+export const pathSchema = z
+  .string()
+  .min(1)
+  .transform((path) => resolve(path))
+
 /** The location of logs: their own directory, or a database that the caller opens and closes. */
-export const placeShape = { path: z.string().min(1).optional(), database: database.optional() }
+export const placeShape = { path: pathSchema.optional(), database: database.optional() }
 
 /** The location of a log: its own directory, or a database that the caller opens and closes. */
 const location = {

@@ -21,6 +21,7 @@ import { openStorage } from './open-storage.ts'
 export async function openLog(options: OpenLogOptions): Promise<Log> {
   const parsed = parseOpenOptions(withLegacyClock(options))
   const { name, clock, metrics, allowDamaged } = parsed
+  const again = { ...options, ...(parsed.path !== undefined && { path: parsed.path }) }
   const storage = await openStorage(name, parsed)
   let log: Log
   let isWritable: boolean | undefined
@@ -38,13 +39,13 @@ export async function openLog(options: OpenLogOptions): Promise<Log> {
     await storage.release()
     throw error
   }
-  if (isWritable === false) return log.close().then(() => openLog({ ...options, mergeOnOpen: false }))
+  if (isWritable === false) return log.close().then(() => openLog({ ...again, mergeOnOpen: false }))
   if (log.recovery.state !== 'damaged' || parsed.path === undefined || parsed.maxAuditBytes === everything)
     return log
   if (log.recovery.findings.some(({ kind }) => kind === 'table')) return log
   // The cause may be a corrupt table that was too old for the audit. Its records can be rescued once it is known.
   await log.close()
-  return openLog({ ...options, readOnly: true, maxAuditBytes: everything })
+  return openLog({ ...again, readOnly: true, maxAuditBytes: everything })
 }
 
 const everything = Number.MAX_SAFE_INTEGER

@@ -4,12 +4,12 @@ import { makeDirectory } from '@quorate/base/durable-file'
 import { z } from 'zod'
 import { guardDirectory } from '../disk/guard.ts'
 import { LogError } from '../errors.ts'
-import { parse } from '../options.ts'
+import { parse, pathSchema } from '../options.ts'
 import { directoryFiles } from './directory-files.ts'
 import { findSnapshots } from './find-snapshots.ts'
 import { snapshotLimits, SnapshotStore } from './snapshot-store.ts'
 
-const schema = z.strictObject({ directory: z.string().min(1), ...snapshotLimits })
+const schema = z.strictObject({ directory: pathSchema, ...snapshotLimits })
 
 /** How to open a snapshot store. */
 export interface OpenSnapshotsOptions {

@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { type Clock, systemClock } from '@quorate/base'
 import { fileSources, type TlsCredentials } from './credentials.ts'
 import { pemFault } from './pem.ts'
@@ -29,7 +30,10 @@ export function tlsFiles(
   { passphrase, ...files }: TlsFiles,
   clock: Clock = systemClock,
 ): () => TlsCredentials {
-  const paths = Object.entries(files).filter((entry): entry is [string, string] => entry[1] !== undefined)
+  // The working directory may change before a reload.
+  const paths = Object.entries(files)
+    .filter((entry): entry is [string, string] => entry[1] !== undefined)
+    .map(([name, path]) => [name, typeof path === 'string' ? resolve(path) : path] as const)
   const read = (): TlsCredentials => ({
     ...Object.fromEntries(paths.map(([name, path]) => [name, readPem(name, path, passphrase)])),
     ...(passphrase !== undefined && { passphrase }),

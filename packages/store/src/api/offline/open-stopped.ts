@@ -1,5 +1,5 @@
 import { access, readdir } from 'node:fs/promises'
-import { basename } from 'node:path'
+import { basename, resolve } from 'node:path'
 import { closers, errorCode } from '@quorate/base'
 import { openLog, openSnapshots } from '@quorate/log'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
@@ -28,7 +28,7 @@ export async function openStoppedFiles<D extends Definition>(
   engine: Engine<D>,
   path: string,
 ): Promise<StoppedFiles<D>> {
-  const places = await placesIn(path)
+  const places = await placesIn(resolve(path))
   const parts = closers()
   try {
     const log =

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { closers } from '@quorate/base'
 import { openLog, openSnapshots } from '@quorate/log'
 import { RaftError, recoverAsSingleVoter, type Recovery } from '@quorate/raft'
@@ -27,7 +28,9 @@ export interface RecoverOptions {
  * @throws STORE_DIRECTORY_INVALID, RAFT_RECOVERY_REFUSED (the log is empty, or the node is already the only voter), what
  *   `openLog` throws
  */
-export async function recoverStore({ path, reason, acceptDataLoss }: RecoverOptions): Promise<Recovery> {
+export async function recoverStore(options: RecoverOptions): Promise<Recovery> {
+  const { reason, acceptDataLoss } = options
+  const path = resolve(options.path)
   const layout = layoutOf(path)
   const identity = await readIdentity(layout.identity)
   if (identity === undefined) {

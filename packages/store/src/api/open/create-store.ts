@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { type Random, randomId, systemRandom } from '@quorate/base'
 import { type Identity, layoutOf, openIdentity, readIdentity } from './identity.ts'
 
@@ -27,7 +28,7 @@ export function createStore(options: CreateOptions): Promise<Identity> {
   const { directoryId = randomId(random) } = options
   if (!/^.{1,64}$/s.test(directoryId))
     return Promise.reject(new TypeError('createStore: `directoryId` must have 1 to 64 characters'))
-  return openIdentity(path, { nodeId: id, directoryId, joins: start === 'join' })
+  return openIdentity(resolve(path), { nodeId: id, directoryId, joins: start === 'join' })
 }
 
 /**
@@ -35,5 +36,5 @@ export function createStore(options: CreateOptions): Promise<Identity> {
  * damaged
  */
 export function identifyStore(path: string): Promise<Identity | undefined> {
-  return readIdentity(layoutOf(path).identity)
+  return readIdentity(layoutOf(resolve(path)).identity)
 }

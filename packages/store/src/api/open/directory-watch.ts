@@ -1,5 +1,5 @@
 import { readdir, stat } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { type Cancel, type Clock, errorCode } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import { layoutOf } from './identity.ts'
@@ -15,7 +15,7 @@ export interface DirectoryWatch {
 
 /** Call it while the log is open. */
 export async function watchDirectory(path: string, clock: Clock): Promise<DirectoryWatch> {
-  const directory = resolve(layoutOf(path).log, 'leveldb')
+  const directory = join(layoutOf(path).log, 'leveldb')
   const numberOf = async (name: string): Promise<bigint> =>
     (await stat(join(directory, name), { bigint: true })).ino
   // LevelDB keeps this file open, so the file system cannot give its number to a new one.

@@ -1,5 +1,4 @@
 import { utimes } from 'node:fs/promises'
-import { resolve } from 'node:path'
 import { errorCode, systemClock } from '@quorate/base'
 import { syncDirectory } from '@quorate/base/durable-file'
 import type { MachinePorts } from '../../node/status/vitals.ts'
@@ -9,7 +8,7 @@ import type { ValidOptions } from './options.ts'
 /** The real machine of a node. */
 export function machineOf(options: ValidOptions): MachinePorts {
   const member = options.kind === 'member' ? options : undefined
-  const directory = member?.path === undefined ? undefined : resolve(layoutOf(member.path).log)
+  const directory = member?.path === undefined ? undefined : layoutOf(member.path).log
   return {
     clock: systemClock,
     probeDisk: directory === undefined ? undefined : () => touch(directory),

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import type { Clock, Logger, Random } from '@quorate/base'
 import { maxNodeId, type RaftOptions, type RaftTuning } from '@quorate/raft'
 import type {
@@ -244,7 +245,11 @@ const common = {
 }
 const directory = {
   ...common,
-  path: z.string().min(1),
+  // The working directory may change while the store is open.
+  path: z
+    .string()
+    .min(1)
+    .transform((path) => resolve(path)),
   keepHistoryBytes: z.int().min(0).or(z.literal(Infinity)).default(0),
   minFreeBytes: z
     .int()
