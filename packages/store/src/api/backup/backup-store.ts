@@ -9,7 +9,7 @@ import type { Definition } from '../../schema/definition/parts.ts'
 import { nodeOf } from '../node-of.ts'
 import { scratchPlace } from '../open/scratch-file.ts'
 import { type BackupInfo, encodeBackup } from './backup-format.ts'
-import { type BackupDestination, writeDestination } from './backup-io.ts'
+import { type BackupDestination, resolved, writeDestination } from './backup-io.ts'
 
 /** Options of {@link backupStore} and `exportStore`. */
 export interface BackupOptions {
@@ -42,6 +42,7 @@ export async function backupStore<D extends Definition>(
   { allowStale = false, signal }: BackupOptions = {},
 ): Promise<BackupInfo> {
   const node = nodeOf(store, 'backupStore')
+  to = resolved(to)
   let info: BackupInfo | undefined
   // Inside the iteration, so that a failed barrier destroys a stream too.
   async function* pieces(): AsyncGenerator<Uint8Array, void, undefined> {

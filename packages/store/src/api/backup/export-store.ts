@@ -5,7 +5,7 @@ import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { type Engine, engineOf } from '../../state-machine/engine.ts'
 import { nodeOf } from '../node-of.ts'
 import { recordsInSnapshot } from '../offline/snapshot-records.ts'
-import { type BackupDestination, type BackupSource, writeDestination } from './backup-io.ts'
+import { type BackupDestination, type BackupSource, resolved, writeDestination } from './backup-io.ts'
 import { assertNotEmpty, type BackupOptions } from './backup-store.ts'
 import { readBackup } from './read-backup.ts'
 
@@ -50,6 +50,7 @@ export async function exportBackup<D extends Definition>(
   { signal }: { readonly signal?: AbortSignal } = {},
 ): Promise<ExportInfo> {
   const engine = engineOf<D>(definition)
+  from = resolved(from)
   return writeLines(engine, async () => (await readBackup(engine, from, signal)).replicated, to, signal)
 }
 

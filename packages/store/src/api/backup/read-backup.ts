@@ -10,7 +10,7 @@ import { engineOf } from '../../state-machine/engine.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { temporaryTables } from '../open/temporary-tables.ts'
 import { type BackupInfo, type BackupPart, decodeBackup, invalid } from './backup-format.ts'
-import { type BackupSource, readSource } from './backup-io.ts'
+import { type BackupSource, readSource, resolved } from './backup-io.ts'
 
 /** A backup that is verified. */
 export interface ReadBackup {
@@ -37,7 +37,7 @@ export async function verifyBackup<D extends Definition>(
   { definition, signal }: VerifyOptions<D> = {},
 ): Promise<BackupInfo> {
   if (definition !== undefined) return (await readBackup(engineOf<D>(definition), from, signal)).info
-  return verified(readSource(from, signal), () => undefined)
+  return verified(readSource(resolved(from), signal), () => undefined)
 }
 
 /** The schema in the header of a backup. @throws STORE_BACKUP_INVALID, STORE_BACKUP_IO */
@@ -105,6 +105,7 @@ export async function readBackup(
   signal: AbortSignal | undefined,
   tableCacheBytes?: number,
 ): Promise<ReadBackup> {
+  from = resolved(from)
   await using tables = await temporaryTables(engine, tableCacheBytes)
   const disk = tables.create?.()
   const reader = new ReplicatedReader(engine, { empty: disk?.empty })

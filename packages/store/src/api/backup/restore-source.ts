@@ -1,6 +1,6 @@
 import type { Replicated } from '../../node/replica/snapshot.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import { type BackupSource, readSource } from './backup-io.ts'
+import { type BackupSource, readSource, resolved } from './backup-io.ts'
 import { piecesIn, readBackup, skimBackup } from './read-backup.ts'
 import { spool } from './spool.ts'
 
@@ -40,7 +40,7 @@ export async function openBackup(
   { signal, tableCacheBytes, onProgress }: RestoreSourceOptions,
 ): Promise<RestoreSource> {
   const hasDiskTables = engine.diskTables.length > 0
-  const spooled = await spool(from, signal, hasDiskTables)
+  const spooled = await spool(resolved(from), signal, hasDiskTables)
   const { source } = spooled
   const progress: { -readonly [Key in keyof RestoreProgress]: RestoreProgress[Key] } = {
     phase: 'verifying',

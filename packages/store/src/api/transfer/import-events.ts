@@ -6,7 +6,7 @@ import { type Call, parseCall } from '../../protocol/history/call-options.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { Refusal } from '../../state-machine/commands/refusal.ts'
 import { importCommand, type ImportProgress } from '../../state-machine/system/import-command.ts'
-import { type BackupSource, readSource } from '../backup/backup-io.ts'
+import { type BackupSource, readSource, resolved } from '../backup/backup-io.ts'
 import { nodeOf } from '../node-of.ts'
 import { eventOf, invalidLine, type Line, type LineEvent, linesOf } from './read-event-lines.ts'
 
@@ -51,6 +51,7 @@ export async function importEvents<D extends Definition>(
   { signal }: { readonly signal?: AbortSignal } = {},
 ): Promise<{ readonly imported: number; readonly skipped: number }> {
   const node = nodeOf(store, 'importEvents')
+  from = resolved(from)
   const writer = new ImportWriter(node)
   const begun = await writer.begin()
   const parse = (line: Line): LineEvent => eventOf(line, node.engine, node.parts.clock.wallTime())
