@@ -1,4 +1,5 @@
 import { rm } from 'node:fs/promises'
+import { resolve } from 'node:path'
 import { errorCode, type Random } from '@quorate/base'
 import { makeDirectory } from '@quorate/base/durable-file'
 import { createStore } from '@quorate/store'
@@ -46,6 +47,7 @@ export interface Formatted extends Identity {
  *   changed on disk then
  */
 export async function formatDirectory(options: FormatOptions): Promise<Formatted> {
+  options = { ...options, directory: resolve(options.directory) }
   const { directory, clusterId } = options
   if (!clusterIdSchema.safeParse(clusterId).success) {
     throw new ServerError(

@@ -1,4 +1,5 @@
 import { access, constants } from 'node:fs/promises'
+import { resolve } from 'node:path'
 import { ServerError } from '../errors.ts'
 import type { Credential } from '@quorate/controller'
 import { readFirstUsers } from './first-users.ts'
@@ -44,6 +45,7 @@ export interface ExpectedIdentity {
  *   DIRECTORY_DAMAGED
  */
 export async function openDirectory(directory: string, expected: ExpectedIdentity): Promise<DataDirectory> {
+  directory = resolve(directory)
   const identity = await requireIdentity(directory, expected)
   const layout = layoutOf(directory)
   await requireWritable(directory)

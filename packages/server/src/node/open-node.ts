@@ -1,3 +1,4 @@
+import { resolve as resolvePath } from 'node:path'
 import { closers, raceSignal, randomId, silentLogger, systemClock, systemRandom } from '@quorate/base'
 import { type Broker, type EndPoint, metadataFetchIntervalMs, replicationHandlers } from '@quorate/broker'
 import { type BrokerSource, consoleHandlers } from '@quorate/console'
@@ -70,15 +71,9 @@ export async function openNode(options: NodeOptions): Promise<Node> {
 }
 
 async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>): Promise<Node> {
-  const {
-    path,
-    id,
-    clusterId,
-    roles,
-    controllerAddresses,
-    start = 'bootstrap',
-    endPoints = plaintextAt,
-  } = options
+  // The store opens later, and reports a path that is missing.
+  const path = options.path && resolvePath(options.path)
+  const { id, clusterId, roles, controllerAddresses, start = 'bootstrap', endPoints = plaintextAt } = options
   const { clientListeners = [], clock = systemClock, random = systemRandom, logger = silentLogger } = options
   const ports = { clock, random, logger }
   const isController = roles.includes('controller')

@@ -44,7 +44,7 @@ export function surveyView({ nodes, mayStopOne }: Survey): string {
         id,
         address,
         isLeader ? 'leader' : isVoter ? 'follower' : 'observer',
-        ready === undefined ? 'no response' : ready ? 'yes' : 'no',
+        ready === undefined ? (address === '-' ? 'unknown' : 'no response') : ready ? 'yes' : 'no',
         offset ?? '-',
         '-',
         '-',

@@ -72,3 +72,14 @@ t.test('the table has the release of each node that reports one', async (t) => {
     /free +release *\n.*peer-1.* 0\.8\.0 *\n.*peer-2.* 1 +- +- +- *\n/i,
   )
 })
+
+t.test('an observer without an address is not said to give no response', async (t) => {
+  const unasked = { isVoter: false, address: undefined, ready: undefined }
+  const members = [member(1), member(2, { offset: undefined, ready: undefined }), member(4, unasked)]
+  const status = async () =>
+    ({ ...own, nodeId: 1, role: 'leader', members, spareVoters: 0 }) as unknown as StoreStatus
+  t.match(
+    surveyView(await survey({ status }, ['peer-1'])),
+    /peer-2 +follower +no response.*\n.*observer +unknown/,
+  )
+})
