@@ -34,7 +34,7 @@ export interface HandlerTrace {
 class LazyChannel<Message extends object> {
   readonly #name: string
   readonly #parts: readonly diagnostics.Channel[]
-  #tracing: diagnostics.TracingChannel<unknown, Message> | undefined
+  #tracing: diagnostics.TracingChannel<Message, Message> | undefined
 
   constructor(name: string) {
     this.#name = name
@@ -47,7 +47,7 @@ class LazyChannel<Message extends object> {
     return this.#parts.some((part) => part.hasSubscribers)
   }
 
-  get tracing(): diagnostics.TracingChannel<unknown, Message> {
+  get tracing(): diagnostics.TracingChannel<Message, Message> {
     return (this.#tracing ??= diagnostics.tracingChannel(this.#name))
   }
 

@@ -73,7 +73,7 @@ export function openTelemetryTraces(api: OpenTelemetryApi): () => void {
 }
 
 function subscribe<Message extends Ended>(
-  channel: TracingChannel<unknown, Message>,
+  channel: TracingChannel<Message, Message>,
   start: (message: Message) => Span,
 ): () => void {
   const spans = new WeakMap<Message, Span>()
