@@ -1,11 +1,14 @@
 import type { PackedPackage } from './pack.ts'
 
-/** The package `name` and the packages of ours that it needs, each once. */
-function withDependencies(name: string, packed: readonly PackedPackage[]): PackedPackage[] {
-  const needed = new Set([name])
-  const found: PackedPackage[] = []
+/** The packages `names` and those of ours that they need, each once. */
+export function withDependencies<Package extends Pick<PackedPackage, 'manifest'>>(
+  names: readonly string[],
+  packages: readonly Package[],
+): Package[] {
+  const needed = new Set(names)
+  const found: Package[] = []
   for (const next of needed) {
-    const one = packed.find((candidate) => candidate.name === next)
+    const one = packages.find(({ manifest }) => manifest.name === next)
     if (one === undefined) continue
     found.push(one)
     for (const dependency of Object.keys(one.manifest.dependencies ?? {})) needed.add(dependency)
@@ -16,9 +19,9 @@ function withDependencies(name: string, packed: readonly PackedPackage[]): Packe
 /** The dependencies that have install scripts. None needs its script: they ship binaries, or only print advice. */
 export const deniedBuilds = ['classic-level', 'msgpackr-extract', 'protobufjs'] as const
 
-/** How to install the package `name` from tarballs, with nothing that it does not need. */
-export function installLines(name: string, packed: readonly PackedPackage[]): string {
-  const needed = withDependencies(name, packed)
+/** How to install the packages `names` from tarballs, with nothing that they do not need. */
+export function installLines(names: readonly string[], packed: readonly PackedPackage[]): string {
+  const needed = withDependencies(names, packed)
   const quoted = needed.map(({ filename }) => (/^[\w./:-]+$/.test(filename) ? filename : `"${filename}"`))
   return [
     '# With npm:',
@@ -31,6 +34,6 @@ export function installLines(name: string, packed: readonly PackedPackage[]): st
     ...deniedBuilds.map((dependency) => `  ${dependency}: false`),
     '',
     '# and run:',
-    `pnpm add ${quoted[0]}`,
+    `pnpm add ${quoted.slice(0, new Set(names).size).join(' ')}`,
   ].join('\n')
 }

@@ -43,7 +43,7 @@ export function installFromTarballs(
   }: { readonly name: string; readonly packed: readonly PackedPackage[]; readonly root: string },
   directory: string,
 ): InstalledProject {
-  const lines = installLines(name, packed)
+  const lines = installLines([name], packed)
   createProject(directory, manager === 'pnpm' ? /^overrides:.*?\n\n/ms.exec(lines)?.[0] : undefined)
   const words = new RegExp(`^${manager} (.*)$`, 'm').exec(lines)?.[1]?.match(/"[^"]*"|\S+/g) ?? []
   run(manager, [...words.map((word) => word.replaceAll('"', '')), 'zod', '--prefer-offline'], directory)

@@ -7,19 +7,27 @@ import type { PackedPackage } from './pack.ts'
 /** The oldest TypeScript with which the declarations compile. */
 export const oldestTypeScript = '5.9.3'
 
+/** The oldest and the newest supported `@types/node`. Their generic types differ. */
+export const nodeTypes = ['22', '26']
+
 const mistake = `import { openStore } from '@quorate/store'
 await openStore({}, { path: './data', history: 'forever' })
 `
 
 /**
- * Installs every package into a new project, and compiles their entry points for ES2022, with their declarations checked.
+ * Installs every package into a new project, and compiles their entry points for ES2022, with their declarations checked against
+ * version `types` of `@types/node`.
  *
  * @returns a line that says what passed
  * @throws Error with the compiler's output
  */
-export function checkOldestTypeScript(directory: string, packed: readonly PackedPackage[]): string {
+export function checkOldestTypeScript(
+  directory: string,
+  packed: readonly PackedPackage[],
+  types: string,
+): string {
   const ours = Object.fromEntries(packed.map(({ name, filename }) => [name, `file:${filename}`]))
-  emptyProject(directory, { ...ours, '@types/node': '22', typescript: oldestTypeScript }, packed)
+  emptyProject(directory, { ...ours, '@types/node': types, typescript: oldestTypeScript }, packed)
   const entryPoints = packed.flatMap(({ name, manifest }) =>
     Object.keys(manifest.exports)
       .filter((subpath) => !/\/(bin|package\.json)$/.test(subpath))
@@ -38,5 +46,5 @@ export function checkOldestTypeScript(directory: string, packed: readonly Packed
   const explained = compile(mistake)
   if (!explained.includes('"permanent"') || explained.includes('fold'))
     throw new Error(`a wrong option of openStore is not explained against its current form: ${explained}`)
-  return `TypeScript ${oldestTypeScript}: ${entryPoints.length} entry points compile for es2022, and a wrong option is explained`
+  return `TypeScript ${oldestTypeScript}, @types/node ${types}: ${entryPoints.length} entry points compile for es2022, and a wrong option is explained`
 }

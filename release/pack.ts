@@ -50,9 +50,14 @@ export function freshClone(origin: string, commit = 'HEAD'): FreshClone {
 /** Folders of the packages that are published, relative to the repository at `root`. */
 export function publishedPackages(root: string): string[] {
   return globSync('packages/*/package.json', { cwd: root })
-    .filter((file) => (JSON.parse(readFileSync(join(root, file), 'utf8')) as Manifest).private !== true)
     .map((file) => join(file, '..'))
+    .filter((folder) => manifestIn(join(root, folder)).private !== true)
     .toSorted()
+}
+
+/** The package.json in `directory`. */
+export function manifestIn(directory: string): Manifest {
+  return JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as Manifest
 }
 
 /** Builds and packs every published package. @returns them, each after those it depends on */
@@ -60,9 +65,13 @@ export function packAll({ root, directory }: FreshClone): PackedPackage[] {
   return packInto(root, join(directory, 'packed'))
 }
 
-/** Builds every published package of the checkout at `root`, and writes its tarball to `destination`. */
-export function packInto(root: string, destination: string): PackedPackage[] {
-  const filters = publishedPackages(root).map((folder) => `--filter=./${folder}`)
+/** Builds the packages in `folders` of the checkout at `root`, and writes their tarballs to `destination`. */
+export function packInto(
+  root: string,
+  destination: string,
+  folders: readonly string[] = publishedPackages(root),
+): PackedPackage[] {
+  const filters = folders.map((folder) => `--filter=./${folder}`)
   const packed = ['pack', '--json', '--pack-destination', destination]
-  return JSON.parse(run('pnpm', ['--recursive', ...filters, ...packed], root)) as PackedPackage[]
+  return [JSON.parse(run('pnpm', ['--recursive', ...filters, ...packed], root)) as PackedPackage[]].flat()
 }

@@ -1,10 +1,11 @@
 /**
  * `pnpm check:platforms [PLATFORM...]`: installs what is committed from tarballs, and uses a store in each runtime and tool that
- * docs/install.md lists. The case `types` compiles every entry point with the oldest supported TypeScript.
+ * docs/install.md lists. The case `types` compiles every entry point with the oldest supported TypeScript, and with the oldest and the
+ * newest `@types/node`.
  */
 import { join } from 'node:path'
 import { installFromTarballs } from './install.ts'
-import { checkOldestTypeScript } from './oldest-typescript.ts'
+import { checkOldestTypeScript, nodeTypes } from './oldest-typescript.ts'
 import { freshClone, packAll } from './pack.ts'
 import { platforms } from './platforms/platforms.ts'
 import { checkPlatforms } from './platforms/table.ts'
@@ -24,4 +25,5 @@ if (names.length > 0) {
   const project = installFromTarballs('npm', store, join(clone.directory, 'app'))
   if (!(await checkPlatforms(project, names))) process.exitCode = 1
 }
-if (chosen.includes('types')) console.log(checkOldestTypeScript(join(clone.directory, 'types'), packed))
+for (const types of chosen.includes('types') ? nodeTypes : [])
+  console.log(checkOldestTypeScript(join(clone.directory, `types-${types}`), packed, types))
