@@ -66,6 +66,8 @@ const lossReachNames = ['majoritiesLost', 'secondQuorums', 'wipedWithPrefix'] as
 
 /** What happens only where registers are written. */
 const registerReachNames = [
+  'generatorSnapshots',
+  'awaitedApplies',
   'proposalsLost',
   'proposalsRefused',
   'outcomesUnknown',
