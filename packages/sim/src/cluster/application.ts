@@ -172,4 +172,7 @@ export type HostedOptions = Pick<RaftOptions, 'retainFrom' | 'boundaries' | 'ski
 
 /** A state machine with snapshots. */
 export type HostedStateMachine = StateMachine &
-  Required<Pick<StateMachine, 'snapshot' | 'snapshotMade' | 'load'>>
+  Required<Pick<StateMachine, 'snapshot' | 'snapshotMade' | 'load'>> & {
+    /** If set, Raft awaits `apply`, which the host delays by these milliseconds at its start and in its middle. */
+    readonly applyDelayMs?: () => number
+  }

@@ -1,4 +1,12 @@
-import { nextOffset, type Offset, type RaftLog, silentLogger, type Snapshots } from '@quorate/base'
+import {
+  type Batch,
+  nextOffset,
+  type Offset,
+  type RaftLog,
+  silentLogger,
+  sleep,
+  type Snapshots,
+} from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import {
   openRaft,
@@ -10,7 +18,8 @@ import {
   type StateMachine,
   type Voter,
 } from '@quorate/raft'
-import { Violation } from '../checks/violation.ts'
+import { withCheckedCalls } from '../checks/call-order.ts'
+import { check, Violation } from '../checks/violation.ts'
 import type { Channel, SimulatedNetwork } from '../machine/network.ts'
 import type { NodeClock } from '../machine/node-clock.ts'
 import type { VirtualTime } from '../machine/virtual-time.ts'
@@ -99,11 +108,14 @@ export class SimulatedProcess implements Host {
   }
 
   openRaft(stateMachine: HostedStateMachine, stateHash: () => number, more: HostedOptions = {}): RaftNode {
+    const { applyDelayMs } = stateMachine
+    const watched = this.#watched(stateMachine, stateHash)
+    const formed = applyDelayMs === undefined ? watched : this.#awaited(watched, applyDelayMs)
     try {
       this.#raft = openRaft({
         ...this.raftOptions,
         ...more,
-        stateMachine: this.#watched(stateMachine, stateHash),
+        stateMachine: withCheckedCalls(formed, (violation) => this.#cluster.monitor.report(violation)),
       })
       return this.#raft
     } catch (error) {
@@ -147,7 +159,7 @@ export class SimulatedProcess implements Host {
     const resume: StateMachine['resume'] = async (isUsable) => {
       const point = await stateMachine.resume?.(isUsable)
       if (point === undefined || !this.isCurrent) return point
-      this.appliedOffset = (JSON.parse(point) as { position: { offset: Offset } }).position.offset
+      this.appliedOffset = offsetOf(point)
       monitor.reach.checkpointsResumed += 1
       monitor.onLoad(node, this.appliedOffset, stateHash())
       return point
@@ -181,6 +193,29 @@ export class SimulatedProcess implements Host {
     }
   }
 
+  /** Gives `stateMachine` an `apply` that Raft awaits, and whose state is incomplete in between. */
+  #awaited(stateMachine: StateMachine, delayMs: () => number): StateMachine {
+    const { monitor } = this.#cluster
+    const apply = async (batches: readonly Batch[]): Promise<void> => {
+      monitor.reach.awaitedApplies += 1
+      const half = batches.length >> 1
+      for (const part of [batches.slice(0, half), batches.slice(half)]) {
+        await sleep(this.clock, delayMs())
+        stateMachine.apply(part)
+      }
+      const point = this.raft.resumePoint()
+      monitor.check(() =>
+        check(
+          point !== undefined && offsetOf(point) === nextOffset(batches.at(-1)!),
+          'a resume point has the pending batches',
+          () => `node ${this.node.id} gives ${point} in an apply from offset ${batches[0]?.baseOffset}`,
+        ),
+      )
+    }
+    // oxlint-disable-next-line typescript/no-misused-promises -- `awaitsApply` allows it.
+    return { ...stateMachine, awaitsApply: true, apply }
+  }
+
   #onWarning(fields: { readonly reason?: string; readonly code?: string }, message: string): void {
     const { monitor, options } = this.#cluster
     if (options.hasLiar === true) monitor.reach.liesLogged += Number(impossibleWarnings.has(fields.code))
@@ -193,4 +228,8 @@ export class SimulatedProcess implements Host {
     this.node.isResigning = true
     monitor.reach.diskStallResignations += 1
   }
+}
+
+function offsetOf(resumePoint: string): Offset {
+  return (JSON.parse(resumePoint) as { position: { offset: Offset } }).position.offset
 }

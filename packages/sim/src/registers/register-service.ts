@@ -7,7 +7,9 @@ import {
   type SessionSequence,
 } from '@quorate/raft'
 import type { Append, AppendHistory } from '../checks/appends.ts'
+import { check } from '../checks/violation.ts'
 import type { ApplicationOptions, Host, Service } from '../cluster/application.ts'
+import { inForm, type MachineForm } from './machine-form.ts'
 import { encodeWrite, RegisterMachine, type RegisterWrite } from './register-machine.ts'
 
 /** One of this many writes is large, if any is. */
@@ -27,6 +29,7 @@ export class RegisterService implements Service {
     host: Host,
     { monitor, snapshotPaddingBytes, largeWriteBytes }: ApplicationOptions,
     history: AppendHistory,
+    form: MachineForm,
   ) {
     this.#host = host
     this.#largeWriteBytes = largeWriteBytes
@@ -36,7 +39,8 @@ export class RegisterService implements Service {
       snapshotPaddingBytes,
       onWrite: (value, batch) => monitor.check(() => history.committed(value, batch)),
     })
-    this.#raft = host.openRaft(this.#machine, () => this.#machine.stateHash)
+    const stateMachine = inForm(this.#machine, form, { clock: host.clock, monitor })
+    this.#raft = host.openRaft(stateMachine, () => this.#machine.stateHash)
   }
 
   /** Whether its node considers itself leader. */
@@ -80,7 +84,9 @@ export class RegisterService implements Service {
         const proposal = this.#propose(write, { session })
         if (proposal.baseOffset < nextOffset) this.#monitor.reach.sessionRepeats += 1
         void proposal.outcome.then((outcome) => {
-          if (this.#host.isCurrent) onOutcome(outcome)
+          if (!this.#host.isCurrent) return
+          this.#checkApplied(outcome)
+          onOutcome(outcome)
         })
       } catch (error) {
         if (!(error instanceof RaftError)) throw error
@@ -135,10 +141,22 @@ export class RegisterService implements Service {
     return proposal
   }
 
+  #checkApplied(outcome: Outcome): void {
+    const { appliedOffset } = this.#machine
+    this.#monitor.check(() =>
+      check(
+        outcome.status !== 'committed' || outcome.lastOffset < appliedOffset,
+        'an outcome follows its apply',
+        () => `node ${this.#host.node.id} reports a commit beyond its state, which ends at ${appliedOffset}`,
+      ),
+    )
+  }
+
   /** Reports the outcome of `append` to its client. */
   #onOutcome(append: Append, outcome: Outcome): void {
     this.#open.delete(append)
     if (!this.#host.isCurrent) return
+    this.#checkApplied(outcome)
     const { epoch, baseOffset } = append.proposal
     const { reach } = this.#monitor
     this.#monitor.trace(this.#host.node.id, 'outcome', -1, epoch, baseOffset, outcome.status)

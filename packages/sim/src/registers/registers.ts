@@ -1,6 +1,8 @@
+import { seededRandom } from '@quorate/base/testing'
 import type { NodeId } from '@quorate/raft'
 import { AppendHistory } from '../checks/appends.ts'
 import type { ApplicationFactory } from '../cluster/application.ts'
+import { drawForm } from './machine-form.ts'
 import { RegisterService } from './register-service.ts'
 import { SessionClient } from './session-client.ts'
 
@@ -10,11 +12,12 @@ import { SessionClient } from './session-client.ts'
  */
 export const registers: ApplicationFactory = (options) => {
   const history = new AppendHistory()
+  const form = drawForm(seededRandom(options.seed + 0xf0e3), options.fetchTimeoutMs)
   const services = new Map<NodeId, RegisterService>()
   return {
     outlastsFaults: true,
     start: (host) => {
-      const service = new RegisterService(host, options, history)
+      const service = new RegisterService(host, options, history, form)
       services.set(host.node.id, service)
       return service
     },
