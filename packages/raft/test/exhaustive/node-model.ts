@@ -25,7 +25,8 @@ export type NodeEvent =
   | { readonly type: 'deliver'; readonly message: Message }
   | { readonly type: 'lose'; readonly message: Message }
 
-type MakeCore = (start: ReplicaStart, time: StepTime) => OpenCore
+/** Starts a core. */
+export type MakeCore = (start: ReplicaStart, time: StepTime) => OpenCore
 
 interface Pending {
   readonly id: number
@@ -67,9 +68,12 @@ export class NodeModel {
     this.core = core
   }
 
-  /** A node on an empty disk. */
-  static create(id: number, makeCore: MakeCore): NodeModel {
-    return new NodeModel(id, begun(makeCore, startOf(id, emptyDisk())))
+  /** A node whose disk has `epoch`, and `log` as epochs by offset. */
+  static create(id: number, makeCore: MakeCore, log: readonly number[] = [], epoch = 0): NodeModel {
+    const record = { count: 1, timestampMs: 0, attributes: 0, payload: new Uint8Array(1) }
+    const batches = log.map((of, baseOffset) => ({ ...record, baseOffset, epoch: of }))
+    const disk = { batches, hardState: { ...emptyDisk().hardState, epoch } }
+    return Object.assign(new NodeModel(id, begun(makeCore, startOf(id, disk))), { batches, disk })
   }
 
   /** Equal for nodes that can never behave differently. */

@@ -8,22 +8,47 @@ export type OpenCore = Core & Record<string, unknown>
 
 const coreSources = new URL('../../src/core/', import.meta.url).href
 
+/** An injected bug: `replace` takes the place of `find` in a file below `src/core`. */
+export interface Edit {
+  readonly file: string
+  readonly find: string
+  readonly replace: string
+}
+
+let copies = 0
+
 /**
- * Loads the core with its private fields open, so that its whole state can be copied, compared and hashed.
+ * Loads a copy of the core with its private fields open, so that its whole state can be copied, compared and hashed.
  *
  * The code is otherwise the one that ships. A field that somebody adds is part of the state from then on; a
  * hand-written copy would forget it and take two states for one.
  */
-export async function loadOpenCore(): Promise<(start: ReplicaStart, time: StepTime) => OpenCore> {
-  registerHooks({
+export async function loadOpenCore(
+  edits: readonly Edit[] = [],
+): Promise<(start: ReplicaStart, time: StepTime) => OpenCore> {
+  const query = `?open=${(copies += 1)}`
+  const hooks = registerHooks({
+    resolve(specifier, context, nextResolve) {
+      const resolved = nextResolve(specifier, context)
+      const isOfCopy = context.parentURL?.endsWith(query) === true && resolved.url.startsWith(coreSources)
+      return isOfCopy ? { ...resolved, url: resolved.url + query } : resolved
+    },
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context)
-      if (!url.startsWith(coreSources)) return loaded
-      return { ...loaded, source: sourceText(loaded.source).replaceAll(/#([A-Za-z]\w*)/g, '_$1') }
+      if (!url.endsWith(query)) return loaded
+      const here = edits.filter(({ file }) => url === coreSources + file + query)
+      const source = here.reduce(edited, sourceText(loaded.source))
+      return { ...loaded, source: source.replaceAll(/#([A-Za-z]\w*)/g, '_$1') }
     },
   })
-  const { Core } = await import('../../src/core/core.ts')
-  return (start, time) => new Core(start, time) as OpenCore
+  const loading = import(`${coreSources}core.ts${query}`) as Promise<{ Core: typeof Core }>
+  const copy = await loading.finally(() => hooks.deregister())
+  return (start, time) => new copy.Core(start, time) as OpenCore
+}
+
+function edited(source: string, { file, find, replace }: Edit): string {
+  if (!source.includes(find)) throw new Error(`${file} lacks ${find}`)
+  return source.replace(find, () => replace)
 }
 
 /** Constants and functions that every copy shares. */
@@ -37,15 +62,20 @@ function compare(a: string, b: string): number {
   return a < b ? -1 : Number(a > b)
 }
 
-/** A copy that shares nothing that changes. */
-export function clone<Value>(value: Value): Value {
+/** A copy that shares nothing that changes. Two references to one object stay that: a core finds itself among the voters by identity. */
+export function clone<Value>(value: Value, made = new Map<unknown, unknown>()): Value {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, clone(item)])) as Value
-  if (value instanceof Set) return new Set(value) as Value
-  if (Array.isArray(value)) return value.map((item) => clone(item)) as Value
+  if (!made.has(value)) made.set(value, copyOf(value, made))
+  return made.get(value) as Value
+}
+
+function copyOf(value: object, made: Map<unknown, unknown>): object {
+  if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, clone(item, made)]))
+  if (value instanceof Set) return new Set(value)
+  if (Array.isArray(value)) return value.map((item) => clone(item, made))
   const copy = Object.create(Object.getPrototypeOf(value)) as Record<string, unknown>
-  for (const [key, item] of Object.entries(value)) copy[key] = shared.has(key) ? item : clone(item)
-  return copy as Value
+  for (const [key, item] of Object.entries(value)) copy[key] = shared.has(key) ? item : clone(item, made)
+  return copy
 }
 
 /** Equal for equal states, whatever order maps and sets were filled in. */

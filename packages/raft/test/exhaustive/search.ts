@@ -1,10 +1,12 @@
-import { type Message, type NodeEvent, NodeModel } from './node-model.ts'
-import { fingerprint, loadOpenCore } from './open-core.ts'
+import type { MakeCore, Message, NodeEvent, NodeModel } from './node-model.ts'
+import { fingerprint } from './open-core.ts'
+import { PreparedCluster, type PreparedState } from './prepared-states.ts'
 import { checkNodes, type History } from './state-rules.ts'
 
 /** What bounds the search: everything within these bounds is visited, unless `maxStates` ends it before. */
 export interface Bounds {
-  readonly maxEpoch: number
+  /** Epochs after the highest one of the prepared state. */
+  readonly maxEpochs: number
   readonly maxCrashes: number
   readonly maxProposals: number
   /** How often a node's time may run out, over all nodes. */
@@ -33,7 +35,7 @@ export interface SearchResult {
   /** Whether everything within the bounds was visited. */
   readonly isComplete: boolean
   /** How often each thing was seen in a new state, as proof that the search got there. */
-  readonly reached: Readonly<Record<'leaders' | 'commits' | 'crashes' | 'secondEpochs', number>>
+  readonly reached: Readonly<Record<'leaders' | 'commits' | 'crashes' | 'newEpochs', number>>
 }
 
 /** A rule was broken; `path` leads there. */
@@ -66,7 +68,7 @@ interface State {
 }
 
 /**
- * Visits every state that three nodes can get into, breadth first: messages arrive in any order or are lost, disks
+ * Visits every state that three nodes can get into from `prepared`, breadth first: messages arrive in any order or are lost, disks
  * finish when they like, clocks run as they like, a process crashes.
  *
  * Clocks are as free as messages: time passes for one node alone, up to whatever it waits for. What one node does on
@@ -74,8 +76,9 @@ interface State {
  *
  * @throws FoundViolation
  */
-export async function search(bounds: Bounds): Promise<SearchResult> {
-  const makeCore = await loadOpenCore()
+export function search(makeCore: MakeCore, prepared: PreparedState, bounds: Bounds): SearchResult {
+  const cluster = new PreparedCluster(prepared, makeCore)
+  const firstEpoch = Math.max(...cluster.nodes.map(({ core }) => core.epoch))
   const locals = new Map<string, Local>()
   const messages: Message[] = []
   const messageNumbers = new Map<string, number>()
@@ -109,22 +112,22 @@ export async function search(bounds: Bounds): Promise<SearchResult> {
     return result
   }
 
-  const reached = { leaders: 0, commits: 0, crashes: 0, secondEpochs: 0 }
+  const reached = { leaders: 0, commits: 0, crashes: 0, newEpochs: 0 }
   const visited = new Set<string>()
   let frontier: State[] = []
   let next: State[] = []
   let transitions = 0
 
   function visit(state: State): void {
-    if (state.locals.some(({ model }) => model.core.epoch > bounds.maxEpoch)) return
+    if (state.locals.some(({ model }) => model.core.epoch > firstEpoch + bounds.maxEpochs)) return
     const { history } = state
     const key = `${state.locals.map(({ index }) => index).join()}|${state.messages.join()}|${Object.values(state.spent).join()}|${history.key}`
     if (visited.has(key)) return
     visited.add(key)
     if (state.locals.some(({ model }) => model.core.role === 'leader')) reached.leaders += 1
-    if (history.committed.length > 0) reached.commits += 1
+    if (history.committed.length > prepared.committed.length) reached.commits += 1
     if (state.spent.crashes > 0) reached.crashes += 1
-    if (state.locals.some(({ model }) => model.core.epoch === 2)) reached.secondEpochs += 1
+    if (state.locals.some(({ model }) => model.core.epoch > firstEpoch)) reached.newEpochs += 1
     next.push(state)
   }
 
@@ -202,10 +205,11 @@ export async function search(bounds: Bounds): Promise<SearchResult> {
     }
   }
 
-  const start = [1, 2, 3].map((id) => intern(NodeModel.create(id, makeCore)))
-  const history: History = { key: '', leaders: {}, committed: [] }
+  const start = cluster.nodes.map(intern)
+  const underWay = cluster.messages.map(numberOf)
+  const history = checkNodes(cluster.nodes, { key: '', leaders: {}, committed: prepared.committed })
   const spent: Budget = { crashes: 0, proposals: 0, timeouts: 0, losses: 0 }
-  visit({ locals: start, messages: [], spent, history, depth: 0, parent: undefined, step: '' })
+  visit({ locals: start, messages: underWay, spent, history, depth: 0, parent: undefined, step: '' })
   let depth = 0
   while (next.length > 0 && visited.size < bounds.maxStates) {
     frontier = next

@@ -45,6 +45,11 @@ export function checkNodes(nodes: readonly NodeModel[], history: History): Histo
   }
   const holders = nodes.filter(({ disk }) => isPrefix(committed, epochsOf(disk.batches)))
   assertInvariant(holders.length >= 2, 'what was committed stays on a majority')
+  // The election that would lose a commit may lie far beyond the bounds.
+  for (const node of nodes.filter((each) => !holders.includes(each))) {
+    const canWin = holders.some(({ disk }) => isUpToDate(node.disk.batches, disk.batches))
+    assertInvariant(!canWin, 'a node that lacks a commit cannot be elected')
+  }
   if (changed === undefined && committed === history.committed) return history
   const leaders = changed ?? history.leaders
   return { key: `${JSON.stringify(leaders)}${committed.join()}`, leaders, committed }
@@ -53,6 +58,12 @@ export function checkNodes(nodes: readonly NodeModel[], history: History): Histo
 /** An epoch has one leader, which appends only: an offset and an epoch name one batch. */
 function epochsOf(batches: readonly Batch[]): number[] {
   return batches.map(({ epoch }) => epoch)
+}
+
+/** Raft §5.4.1. */
+function isUpToDate(candidate: readonly Batch[], voter: readonly Batch[]): boolean {
+  const ahead = (candidate.at(-1)?.epoch ?? 0) - (voter.at(-1)?.epoch ?? 0)
+  return ahead > 0 || (ahead === 0 && candidate.length >= voter.length)
 }
 
 function isPrefix(prefix: readonly number[], whole: readonly number[]): boolean {
