@@ -501,6 +501,9 @@ importers:
       '@quorate/transport-tcp':
         specifier: workspace:^
         version: link:../../packages/transport-tcp
+      level:
+        specifier: 'catalog:'
+        version: 10.0.0
 
   examples/shop:
     dependencies:

@@ -12,6 +12,12 @@ export type Outcome =
 /** The condition of a write: the revision the key must be at, or `null` if it must be absent. */
 export type Expected = number | null
 
+/** The place of a write in a session. Sequences start at 1 and are consecutive. */
+export interface Session {
+  readonly id: number
+  readonly sequence: number
+}
+
 /** The addresses and timeouts of a client. */
 export interface ClientOptions {
   /** Where the nodes serve HTTP, as `host:port`. */
@@ -33,7 +39,7 @@ type Attempt =
   | { readonly status: number; readonly headers: IncomingMessage['headers']; readonly body: string }
   | { readonly status: undefined; readonly sent: boolean; readonly silent: boolean; readonly why: string }
 
-/** A client of the store. It finds the leader, and never retries a write that may have been executed. */
+/** A client of the store. It finds the leader, and retries a write that may have been executed only in a session. */
 export class KeyValueClient {
   readonly #addresses: readonly string[]
   readonly #attemptTimeoutMs: number
@@ -53,41 +59,56 @@ export class KeyValueClient {
 
   /** A linearizable read of `key` on any node. `done` without a value means that it is absent. Never `unknown` or `conflict`. */
   get(key: string): Promise<Outcome> {
-    return this.#call('GET', key)
+    return this.#call('GET', pathOf(key))
   }
 
   put(key: string, value: string, expected?: Expected): Promise<Outcome> {
-    return this.#call('PUT', key, value, expected)
+    return this.#call('PUT', pathOf(key), conditionOf(expected), value)
   }
 
   delete(key: string, expected?: Expected): Promise<Outcome> {
-    return this.#call('DELETE', key, undefined, expected)
+    return this.#call('DELETE', pathOf(key), conditionOf(expected))
+  }
+
+  /** @returns the id of a new session @throws if no leader has opened one in time */
+  async openSession(): Promise<number> {
+    const outcome = await this.#call('POST', '/sessions')
+    if (outcome.is !== 'done') throw new Error(`cannot open a session: ${JSON.stringify(outcome)}`)
+    return Number(outcome.value)
+  }
+
+  /** Adds 1 to the value of `key` once, however often it is called with this `session`. `done` has the new value. */
+  increment(key: string, { id, sequence }: Session): Promise<Outcome> {
+    return this.#call('POST', pathOf(key), { session: `${id}/${sequence}` })
   }
 
   close(): void {
     this.#agent.destroy()
   }
 
-  async #call(method: string, key: string, body?: string, expected?: Expected): Promise<Outcome> {
-    const path = `/keys/${encodeURIComponent(key)}`
-    const condition: Record<string, string> =
-      expected === undefined
-        ? {}
-        : expected === null
-          ? { 'if-none-match': '*' }
-          : { 'if-match': `"${expected}"` }
+  async #call(
+    method: string,
+    path: string,
+    headers: Record<string, string> = {},
+    body?: string,
+  ): Promise<Outcome> {
+    let doubt: Outcome | undefined
     const giveUpMs = performance.now() + this.#callTimeoutMs
     for (;;) {
       const address = this.#preferred
-      const attempt = await this.#attempt(address, method, path, condition, body)
+      const attempt = await this.#attempt(address, method, path, headers, body)
       const outcome = outcomeOf(attempt, method)
       if (attempt.status !== undefined) this.#suspects.delete(address)
       else if (attempt.silent) this.#suspects.set(address, performance.now() + suspicionMs)
       if (outcome?.is === 'done' || outcome?.is === 'conflict') return outcome
       const named = attempt.status === 307 ? new URL(attempt.headers.location ?? '').host : undefined
       this.#preferred = this.#next(address, named)
-      if (outcome !== undefined) return outcome
-      if (performance.now() > giveUpMs) return { is: 'refused', why: 'no node accepted the request in time' }
+      // A POST has a session or opens one, so it is safe to repeat. A later refusal says nothing about the earlier attempt.
+      const isLost = attempt.status === undefined || attempt.status === 504
+      if (outcome !== undefined && isLost && method === 'POST') doubt = outcome
+      else if (outcome !== undefined) return doubt ?? outcome
+      if (performance.now() > giveUpMs)
+        return doubt ?? { is: 'refused', why: 'no node accepted the request in time' }
       if (this.#preferred !== named) await delay(retryMs)
     }
   }
@@ -140,6 +161,15 @@ export class KeyValueClient {
   }
 }
 
+function pathOf(key: string): string {
+  return `/keys/${encodeURIComponent(key)}`
+}
+
+function conditionOf(expected: Expected | undefined): Record<string, string> {
+  if (expected === undefined) return {}
+  return expected === null ? { 'if-none-match': '*' } : { 'if-match': `"${expected}"` }
+}
+
 /** @returns `undefined` if the call was certainly not executed and may be retried */
 function outcomeOf(attempt: Attempt, method: string): Outcome | undefined {
   if (attempt.status === undefined) {
@@ -149,11 +179,17 @@ function outcomeOf(attempt: Attempt, method: string): Outcome | undefined {
     attempt.headers.etag === undefined ? {} : { revision: Number(attempt.headers.etag.slice(1, -1)) }
   switch (attempt.status) {
     case 200:
-      return { is: 'done', ...(method === 'GET' ? { value: attempt.body } : {}), ...revision }
+      return {
+        is: 'done',
+        ...(method === 'GET' || method === 'POST' ? { value: attempt.body } : {}),
+        ...revision,
+      }
     case 404:
       return { is: 'done' }
     case 412:
       return { is: 'conflict', ...revision }
+    case 409:
+    case 410:
     case 504:
       return { is: 'unknown', why: attempt.body }
     case 307:

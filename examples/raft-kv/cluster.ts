@@ -20,7 +20,11 @@ export interface NodeOptions {
   readonly addresses: ReadonlyMap<number, NodeAddresses>
   /** Holds the node's data and output. */
   readonly directory: string
+  /** @default none */
+  readonly flags?: readonly Flag[]
 }
+
+type Flag = '--level' | '--join'
 
 /** A node as an operating system process, which can be started again after it ended. */
 export class NodeProcess implements AsyncDisposable {
@@ -36,6 +40,11 @@ export class NodeProcess implements AsyncDisposable {
     this.#options = options
   }
 
+  /** What its processes have written to standard error. */
+  get output(): string {
+    return readFileSync(join(this.#options.directory, 'output'), 'utf8')
+  }
+
   /** The CPU time of the process in milliseconds, at Linux's resolution of 10 ms. */
   get processorMs(): number {
     const [, fields = ''] = readFileSync(`/proc/${this.#child?.pid}/stat`, 'latin1').split(') ')
@@ -45,10 +54,9 @@ export class NodeProcess implements AsyncDisposable {
 
   /** Resolves when it serves HTTP; it may have found no leader yet. */
   async start(): Promise<void> {
-    const { id, addresses, directory } = this.#options
+    const { id, addresses, directory, flags = [] } = this.#options
     mkdirSync(directory, { recursive: true })
-    const outputPath = join(directory, 'output')
-    const output = openSync(outputPath, 'a')
+    const output = openSync(join(directory, 'output'), 'a')
     const voters = [...addresses].map(([node, { raft, http }]) => `${node}=${raft},${http}`)
     const format = this.#isFormatted ? [] : ['--format']
     const env = {
@@ -58,7 +66,7 @@ export class NodeProcess implements AsyncDisposable {
       // Omit the modules that a test runner preloads.
       NODE_OPTIONS: '',
     }
-    const child = spawn(process.execPath, [program, ...format, String(id), directory, ...voters], {
+    const child = spawn(process.execPath, [program, ...format, ...flags, String(id), directory, ...voters], {
       stdio: ['ignore', 'pipe', output],
       env,
     })
@@ -66,7 +74,7 @@ export class NodeProcess implements AsyncDisposable {
     this.#child = child
     const ended = once(child, 'exit').then(() => 'ended')
     if ((await Promise.race([once(child.stdout!, 'data'), ended])) === 'ended') {
-      throw new Error(`node ${id} did not start: ${readFileSync(outputPath, 'utf8').slice(-1_000)}`)
+      throw new Error(`node ${id} did not start: ${this.output.slice(-1_000)}`)
     }
     this.#isFormatted = true
   }
@@ -102,10 +110,14 @@ export async function freeAddresses(ids: readonly number[]): Promise<ReadonlyMap
 }
 
 /** `count` nodes with their data below `directory`, none of them started. */
-export async function makeNodes(count: number, directory: string): Promise<readonly NodeProcess[]> {
+export async function makeNodes(
+  count: number,
+  directory: string,
+  flags: readonly Flag[] = [],
+): Promise<readonly NodeProcess[]> {
   const ids = Array.from({ length: count }, (_, index) => index + 1)
   const addresses = await freeAddresses(ids)
-  return ids.map((id) => new NodeProcess({ id, addresses, directory: join(directory, `node-${id}`) }))
+  return ids.map((id) => new NodeProcess({ id, addresses, flags, directory: join(directory, `node-${id}`) }))
 }
 
 /** Waits for the leader of the highest epoch that any node reports. */

@@ -1,11 +1,11 @@
-// Three nodes on this machine, until Ctrl-C.
+// Three nodes on this machine, until Ctrl-C. With --level, their state is on disk.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { findLeader, makeNodes } from './cluster.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-kv-'))
-const nodes = await makeNodes(3, directory)
+const nodes = await makeNodes(3, directory, process.argv.includes('--level') ? ['--level'] : [])
 await Promise.all(nodes.map((node) => node.start()))
 const leader = await findLeader(nodes)
 const follower = nodes.find((node) => node !== leader)!

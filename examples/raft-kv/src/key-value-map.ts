@@ -1,69 +1,37 @@
-import type { Batch, Offset } from '@quorate/base'
-import { isControlBatch, type StateMachine } from '@quorate/raft'
+import type { Batch, StateMachine } from '@quorate/raft'
+import { changesOf, commandsIn, type Entries, type Entry } from './commands.ts'
+import { entriesIn, lineOf } from './snapshot-lines.ts'
 
-/** A value, and the offset of the write that set it. */
-export type Entry = readonly [value: string, revision: Offset]
-
-/** A write to one key, as stored in the log. Without a value it deletes the key. */
-export interface Command {
-  readonly key: string
-  readonly value?: string
-  /** The revision that the key must have; `null` if it must be absent. */
-  readonly expected?: Offset | null
-}
-
-/** The state machine: a map that every node folds from the committed log. */
-export class KeyValueMap implements StateMachine {
+/** The state machine in memory: a map that every node folds from the committed log. */
+export class KeyValueMap implements StateMachine, Entries {
   #entries = new Map<string, Entry>()
-  readonly #conflicts = new Map<Offset, Offset | null>()
 
   get(key: string): Entry | undefined {
     return this.#entries.get(key)
   }
 
-  /** The key's actual revision, if the write at `offset` failed its condition. Call it as soon as the write is committed. */
-  conflict(offset: Offset): Offset | null | undefined {
-    return this.#conflicts.get(offset)
-  }
-
   apply(batches: readonly Batch[]): void {
-    for (const batch of batches) {
-      if (isControlBatch(batch)) continue
-      this.#apply(JSON.parse(new TextDecoder().decode(batch.payload)) as Command, batch.baseOffset)
+    for (const [command, offset] of commandsIn(batches)) {
+      for (const [key, entry] of changesOf(command, offset, this.#entries.get(command.key))) {
+        if (entry === undefined) this.#entries.delete(key)
+        else this.#entries.set(key, entry)
+      }
     }
   }
 
   /** Conditions are evaluated when a write is applied, so the map ignores leadership. */
   leadership(): void {}
 
-  /** The current entries, one per line. They are copied, because `apply` continues while the lines are written. */
-  snapshot(): Iterable<Uint8Array> {
-    return linesOf([...this.#entries])
+  /** The entries are copied before the first `yield`, because `apply` continues while the lines are written. */
+  *snapshot(): Iterable<Uint8Array> {
+    const entries = [...this.#entries]
+    for (const entry of entries) yield lineOf(entry)
   }
 
-  /** Loads the output of `snapshot`. A damaged snapshot throws at its end, so the old entries are kept until then. */
+  /** A damaged snapshot throws at its end, so the old entries are kept until then. */
   async load(contents: AsyncIterable<Uint8Array>): Promise<void> {
-    const [entries, decoder] = [new Map<string, Entry>(), new TextDecoder()]
-    let rest = ''
-    for await (const piece of contents) {
-      const lines = (rest + decoder.decode(piece, { stream: true })).split('\n')
-      rest = lines.pop()!
-      for (const line of lines) entries.set(...(JSON.parse(line) as [string, Entry]))
-    }
+    const entries = new Map<string, Entry>()
+    for await (const some of entriesIn(contents)) for (const [key, entry] of some) entries.set(key, entry)
     this.#entries = entries
   }
-
-  #apply({ key, value, expected }: Command, offset: Offset): void {
-    const [, revision = null] = this.#entries.get(key) ?? []
-    if (expected !== undefined && expected !== revision) {
-      this.#conflicts.set(offset, revision)
-      // Evict the oldest conflict; its caller has read it by now.
-      if (this.#conflicts.size > 100_000) this.#conflicts.delete(this.#conflicts.keys().next().value!)
-    } else if (value === undefined) this.#entries.delete(key)
-    else this.#entries.set(key, [value, offset])
-  }
-}
-
-function* linesOf(entries: readonly [string, Entry][]): Iterable<Uint8Array> {
-  for (const entry of entries) yield Buffer.from(`${JSON.stringify(entry)}\n`)
 }

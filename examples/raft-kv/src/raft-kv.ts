@@ -1,6 +1,6 @@
 /**
- * One node: `node raft-kv.ts [--format] ID DIRECTORY 1=HOST:PORT,HOST:PORT 2=... 3=...`. The last arguments give each voter's
- * Raft address and HTTP address.
+ * One node: `node raft-kv.ts [--format] [--level] [--join] ID DIRECTORY 1=HOST:PORT,HOST:PORT 2=... 3=...`. The last arguments
+ * give the Raft address and the HTTP address of each first voter, and of this node.
  */
 import { randomUUID } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -9,14 +9,16 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { systemClock as clock, systemRandom as random } from '@quorate/base'
 import { createLog, openLog, openSnapshots } from '@quorate/log'
-import { openRaft } from '@quorate/raft'
+import { openRaft, type RaftNode } from '@quorate/raft'
 import { rpcTransport } from '@quorate/raft-rpc'
 import { rpcClient, serveRpc } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { httpApi } from './http-api.ts'
 import { KeyValueMap } from './key-value-map.ts'
+import { LevelMap } from './level-map.ts'
 
-const options = { format: { type: 'boolean' } } as const
+const flag = { type: 'boolean', default: false } as const
+const options = { format: flag, level: flag, join: flag }
 const { values, positionals } = parseArgs({ allowPositionals: true, options })
 const [id, directory, voters] = [Number(positionals[0]), positionals[1] ?? '', positionals.slice(2)]
 const addresses = voters.map((voter) => voter.split(/[=,]/))
@@ -38,15 +40,24 @@ const quorum = rpcTransport({
   maxFrameBytes: transport.maxFrameBytes,
 })
 const rpc = await serveRpc({ transport, address: peers.get(id) ?? '', handlers: [...quorum.handlers] })
-const map = new KeyValueMap()
-const raft = openRaft({
+const onDisk = values.level
+  ? new LevelMap({
+      path: join(directory, 'state'),
+      resumePoint: () => raft.resumePoint(),
+      report: console.error,
+    })
+  : undefined
+const map = onDisk ?? new KeyValueMap()
+const raft: RaftNode = openRaft({
   id,
   directoryId: readFileSync(directoryIdFile, 'utf8'),
   clusterId: 'raft-kv',
-  voters: [...peers.keys()],
+  voters: [...peers.keys()].filter((voter) => !values.join || voter !== id),
+  joins: values.join,
   log,
   snapshots,
-  snapshotIntervalBytes: 4_194_304, // What a node that restarts applies again, at most.
+  // A state in memory applies this much again at a start, at most.
+  ...(onDisk === undefined && { snapshotIntervalBytes: 4_194_304 }),
   transport: quorum,
   stateMachine: map,
 })
@@ -61,5 +72,5 @@ process.once('SIGTERM', () => void stop())
 async function stop(): Promise<void> {
   await raft.close() // Leadership is handed over first.
   server.close()
-  for (const resource of [rpc, quorum, log, snapshots]) await resource.close()
+  for (const resource of [rpc, quorum, log, snapshots, onDisk]) await resource?.close()
 }

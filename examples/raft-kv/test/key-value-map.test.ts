@@ -1,6 +1,7 @@
 import type { Batch } from '@quorate/base'
 import t from 'tap'
-import { type Command, KeyValueMap } from '../src/key-value-map.ts'
+import type { Command } from '../src/commands.ts'
+import { KeyValueMap } from '../src/key-value-map.ts'
 
 /** A map that was given `commands`, from offset 0 on. */
 function mapAfter(...commands: readonly Command[]): KeyValueMap {
@@ -25,10 +26,11 @@ t.test('a snapshot brings the entries to another map as they were when it was as
     { key: 'b', value: 'grün' },
     { key: 'c', value: '' },
   )
-  const snapshot = map.snapshot()
+  const snapshot = map.snapshot() as Generator<Uint8Array, void>
+  const first = snapshot.next().value!
   map.apply([batch({ key: 'a' }, 3), batch({ key: 'b', value: 'later' }, 4)])
   const other = mapAfter({ key: 'old', value: 'gone' })
-  await other.load(inPieces(Buffer.concat([...snapshot])))
+  await other.load(inPieces(Buffer.concat([first, ...snapshot])))
   t.same(
     ['a', 'b', 'c', 'old'].map((key) => other.get(key)),
     [['line\nbreak', 0], ['grün', 1], ['', 2], undefined],
