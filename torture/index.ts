@@ -23,6 +23,7 @@ import { migrationRolling } from './migration/rolling-command.ts'
 import { net } from './net/command.ts'
 import { partitions } from './partitions/command.ts'
 import { quorum } from './quorum/command.ts'
+import { quorumOnLevel } from './quorum/on-level.ts'
 import { main } from './runner/run.ts'
 import { service, serviceMailOutage } from './service/command.ts'
 import { store } from './store/command.ts'
@@ -33,6 +34,7 @@ await main('pnpm torture', [
   log,
   partitions,
   quorum,
+  quorumOnLevel,
   store,
   service,
   serviceMailOutage,
