@@ -2,20 +2,18 @@ import { type Clock, errorCode } from '@quorate/base'
 import { endCommand } from '../protocol/announcements.ts'
 import type { OrderedBatch } from '../protocol/ordering.ts'
 import type { Machine } from '../state-machine/machine.ts'
-import type { EventHistory } from '../node/event-history.ts'
+import { awaitRequestedHistory, type HistorySource } from './await-history.ts'
 import { correctedTime } from '../node/leader/log-time.ts'
 import type { Replicated } from '../node/replica/snapshot.ts'
 import type { LastBatch, StoreCopy } from '../node/replica/store-copy.ts'
 import type { Caller } from '../client/calls/caller.ts'
 
 /** The node whose store is moved. */
-export interface MoveSource {
+export interface MoveSource extends HistorySource {
   readonly engine: Machine
-  readonly parts: { readonly clock: Clock }
-  readonly eventHistory: EventHistory
+  readonly parts: HistorySource['parts'] & { readonly clock: Clock }
   readonly historyStart: number | undefined
   readonly offset: number
-  replicated(): Replicated
   barrier(): Promise<unknown>
 }
 
@@ -66,6 +64,7 @@ export class Mover {
     const source = this.#source
     // A node that lags may not know of the history yet.
     await source.barrier()
+    await awaitRequestedHistory(source, 'the moved store')
     if (source.replicated().history !== undefined) await source.eventHistory.untilOn()
     const start = source.historyStart
     const copied = source.offset

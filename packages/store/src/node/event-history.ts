@@ -185,6 +185,11 @@ export class EventHistory {
     return this.#options.replica.history?.phase === 'complete'
   }
 
+  /** This node has requested the history, which has not begun, and which the leader has not refused. */
+  get isExpected(): boolean {
+    return this.#requester.isExpected && this.#options.replica.history === undefined
+  }
+
   /** See the metric `store_rewrite_remaining`. */
   get rewriteRemaining(): number {
     const { history } = this.#options.replica

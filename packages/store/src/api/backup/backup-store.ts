@@ -3,6 +3,7 @@ import type { ScratchPlace } from '../../client/events/spool.ts'
 import { StoreError } from '../../errors.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Store } from '../../assembly/store.ts'
+import { awaitRequestedHistory, warnOfRequestedHistory } from '../../assembly/await-history.ts'
 import { takeBackup } from '../../node/take-backup.ts'
 import { healthOf } from '../../problems/backend-health.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
@@ -31,6 +32,9 @@ export interface BackupOptions {
  * no members. An erasure during the backup may move the offset past the erasing command. Above 16 MiB, the events first go into a temporary
  * file: beside the backup, or for a stream in the system's temporary directory. Without room for that file, only such an erasure fails the backup.
  *
+ * It waits for a permanent history that is requested and not on yet. If an older member blocks that, the backup has no events, and the
+ * node warns with STORE_UPGRADE_PENDING. With `allowStale` it does not wait, and warns with STORE_HISTORY_DISABLED.
+ *
  *     const { offset, bytes } = await backupStore(store, './flags.backup')
  *
  * @returns a description of the backup, once the file is on disk or the stream has finished
@@ -49,19 +53,22 @@ export async function backupStore<D extends Definition>(
     if (!allowStale) await node.barrier(signal && { signal })
     // The disk of a backup has room for its events, and the system's temporary directory may not.
     const scratch = typeof to === 'string' ? scratchPlace(dirname(to)) : node.parts.scratchPlace
-    info = yield* backupOf(node, scratch, signal)
+    info = yield* backupOf(node, scratch, signal, allowStale)
   }
   await writeDestination(to, pieces(), signal)
   return info as BackupInfo
 }
 
-/** The pieces of a backup of what `node` has applied. */
+/** The pieces of a backup of what `node` has applied. @param allowStale - does not wait for a history that has not begun */
 export async function* backupOf<D extends Definition>(
   node: StoreNode<D>,
   scratch?: ScratchPlace,
   signal?: AbortSignal,
+  allowStale = true,
 ): AsyncGenerator<Uint8Array, BackupInfo, undefined> {
   assertNotEmpty(node)
+  if (allowStale) warnOfRequestedHistory(node)
+  else await awaitRequestedHistory(node, 'the backup', signal)
   await using taken = await takeBackup(node, { signal, scratchPlace: scratch })
   return yield* encodeBackup(taken.header, taken.snapshot, taken.history)
 }

@@ -4,7 +4,7 @@ import { StoreError } from '../../errors.ts'
 
 /** Dependencies of {@link BackupSessions}. */
 export interface BackupSessionsOptions {
-  readonly take: (signal: AbortSignal) => AsyncGenerator<Uint8Array, unknown, undefined>
+  readonly take: (signal: AbortSignal, allowStale: boolean) => AsyncGenerator<Uint8Array, unknown, undefined>
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
@@ -45,14 +45,14 @@ export class BackupSessions {
   }
 
   /** @param maxBytes - of the first page @returns its id @throws STORE_OVERLOADED */
-  begin(maxBytes: number = Infinity): string {
+  begin(maxBytes: number = Infinity, allowStale = false): string {
     if (this.#sessions.size >= maxSessions) {
       const message = `this node is sending ${maxSessions} backups already; one that nobody reads ends after a minute`
       throw new StoreError('STORE_OVERLOADED', message)
     }
     const id = randomId(this.#options.random)
     const stop = new AbortController()
-    const source: Source = { pieces: this.#options.take(stop.signal), rest: new Uint8Array() }
+    const source: Source = { pieces: this.#options.take(stop.signal, allowStale), rest: new Uint8Array() }
     this.#sessions.set(id, { source, stop, number: 0, page: nextPage(source, maxBytes) })
     this.#used(id)
     return id

@@ -15,7 +15,10 @@ export class NodeInspector {
 
   constructor(node: () => StoreNode<any>, ports: Pick<StoreNodeOptions<any>, 'clock' | 'random' | 'logger'>) {
     this.#node = node
-    this.#backups = new BackupSessions({ ...ports, take: (signal) => backupOf(node(), undefined, signal) })
+    this.#backups = new BackupSessions({
+      ...ports,
+      take: (signal, allowStale) => backupOf(node(), undefined, signal, allowStale),
+    })
   }
 
   async serve(input: Uint8Array, room: ResponseRoom): Promise<Reply> {
@@ -47,7 +50,7 @@ export class NodeInspector {
       case 'begin-backup':
         // It throws if the node has closed during the barrier.
         node.replicated()
-        return { id: this.#backups.begin(pageBytes) }
+        return { id: this.#backups.begin(pageBytes, request.allowStale) }
       case 'read-backup':
         return this.#backups.read(request.id, request.page, pageBytes)
       case 'end-backup':

@@ -27,6 +27,8 @@ const pollMs = 10
 
 /** Asks the leader for the permanent history. */
 export class HistoryRequester {
+  /** `keepAsking` runs, and nothing has kept the leader from switching the history on so far. */
+  isExpected = false
   readonly #options: HistoryRequesterOptions
   #asking: Promise<void> | undefined
 
@@ -60,6 +62,8 @@ export class HistoryRequester {
   async keepAsking(signal: AbortSignal): Promise<void> {
     const { isOn, clock, logger } = this.#options
     using retry = new Retry(this.#options, policy)
+    using _ = { [Symbol.dispose]: () => (this.isExpected = false) }
+    this.isExpected = true
     while (!isOn() && !signal.aborted) {
       try {
         await this.#ask()
@@ -67,7 +71,8 @@ export class HistoryRequester {
         if (errorCode(err) === 'STORE_MOVED') return
         if (!signal.aborted) logger.info({ err }, 'permanent history is not on yet; retrying')
         // The leader is importing the history, or the lack of a leader is a problem of its own.
-        if (['STORE_INDEX_PENDING', 'STORE_NO_LEADER'].includes(errorCode(err) ?? '')) retry.succeeded()
+        this.isExpected = ['STORE_INDEX_PENDING', 'STORE_NO_LEADER'].includes(errorCode(err) ?? '')
+        if (this.isExpected) retry.succeeded()
         else if (!signal.aborted) retry.failed(err)
       }
       if (!isOn()) await sleep(clock, requestIntervalMs, signal).catch(() => undefined)

@@ -1,0 +1,98 @@
+import { until } from '@quorate/testkit'
+import t, { type Test } from 'tap'
+import { backupStore, moveStore, restoreStore } from '../../src/index.ts'
+import { announceCommand, encodeAnnouncement } from '../../src/protocol/announcements.ts'
+import type { Any } from '../../src/schema/definition/any.ts'
+import { archived, MemoryBucket } from '../support/archiving.ts'
+import { people } from '../support/people.ts'
+import { threeNodes } from '../support/three-nodes.ts'
+
+// Each new quorum waits for its absent voter before it elects a leader.
+t.jobs = 5
+
+const permanent = { history: 'permanent' } as const
+const textsOf = async (store: Any) =>
+  (await Array.fromAsync<Any>(store.events({}))).map(({ data }) => data.text)
+
+/** Two of three voters. Their leader acknowledges an event while it waits 2 s for the third, before it switches the history on. */
+async function newQuorum(t: Test, first: object, second: object = first) {
+  const nodes = await threeNodes(t)
+  const open = (id: number, options: object) =>
+    nodes.open(id, people, { commandTimeoutMs: 8_000, ...options })
+  const [store] = await Promise.all([open(1, first), open(2, second)])
+  await until(
+    () =>
+      store.barrier().then(
+        () => true,
+        () => false,
+      ),
+    { timeoutMs: 60_000 },
+  )
+  await store.execute.note({ user: 'ann', text: 'first' })
+  return { ...nodes, store, root: `${t.testdirName}/copies` }
+}
+
+for (const [name, options] of Object.entries({ 'with the option': permanent, 'without it': {} }))
+  t.test(`a move and a backup by a node ${name} have the first event of a new quorum`, async (t) => {
+    const { store, root } = await newQuorum(t, options, permanent)
+    const [moved] = await Promise.all([
+      moveStore(store, { path: `${root}/moved` }),
+      backupStore(store, `${root}.backup`),
+    ])
+    await using _ = moved
+    await using restored = await restoreStore(people, `${root}.backup`, { path: `${root}/restored` })
+    t.same([await textsOf(moved), await textsOf(restored)], [['first'], ['first']])
+  })
+
+t.test('the first point of an archive has the first event of a new quorum', async (t) => {
+  const bucket = new MemoryBucket()
+  const { store, root } = await newQuorum(t, { ...permanent, archive: { bucket }, commandTimeoutMs: 20_000 })
+  const offset = await archived(store)
+  await using restored = await restoreStore(people, { bucket, until: offset }, { path: `${root}/restored` })
+  t.same(await textsOf(restored), ['first'])
+})
+
+t.test('a store whose history an older member blocks is backed up and moved, with a warning', async (t) => {
+  const { open, logged } = await threeNodes(t)
+  const root = `${t.testdirName}/copies`
+  const [first] = await Promise.all([open(1, people), open(2, people)])
+  await first.commands.call(
+    announceCommand,
+    encodeAnnouncement({ nodeId: 3, outline: '{}' }),
+    () => undefined,
+  )
+  const store = await open(2, people, permanent)
+  await until(() =>
+    store.execute.describe({ user: 'ann', text: 'row' }).then(
+      () => true,
+      () => false,
+    ),
+  )
+  await backupStore(store, `${root}.backup`, { allowStale: true })
+  await backupStore(store, `${root}.backup`)
+  await using moved: Any = await moveStore(store, { path: `${root}/moved` })
+  t.equal(moved.image.profiles.size, 1)
+  t.match(
+    logged.filter(({ message }) => message.includes('no events')),
+    [
+      { code: 'STORE_HISTORY_DISABLED', message: /^the backup .*allowStale/ },
+      { code: 'STORE_UPGRADE_PENDING', message: /^the backup .*node 3/ },
+      { code: 'STORE_UPGRADE_PENDING', message: /^the moved store .*node 3/ },
+    ],
+  )
+})
+
+t.test(
+  'a backup and a move of a quorum that wants no history neither wait for it nor switch it on',
+  async (t) => {
+    // A wait for the absent voter would take a quarter of this.
+    const { store, node, logged, root } = await newQuorum(t, { commandTimeoutMs: 3_600_000 })
+    for (const id of [1, 2]) await backupStore(node(id), `${root}.backup`)
+    await using moved: Any = await moveStore(store, { path: `${root}/moved` })
+    t.same(
+      [node(1), node(2), moved].map((each) => each.replicated().history),
+      [undefined, undefined, undefined],
+    )
+    t.notOk(logged.some(({ message }) => /history/.test(message)))
+  },
+)
