@@ -12,7 +12,10 @@ import type { StoreNodeOptions } from './node-options.ts'
 
 /** What a backup and an archive need of the node whose state they copy. */
 export interface SourceNode<D extends Definition> {
-  readonly parts: Pick<StoreNodeOptions<D>, 'engine' | 'clock' | 'logger' | 'ordering' | 'scratchPlace'>
+  readonly parts: Pick<
+    StoreNodeOptions<D>,
+    'engine' | 'clock' | 'logger' | 'ordering' | 'scratchPlace' | 'wantsHistory'
+  >
   readonly engine: Engine<D>
   readonly offset: number
   readonly restoredAt: number
@@ -95,7 +98,8 @@ function imageOf<D extends Definition>(
   source: HistoryExport | undefined,
 ): Omit<BackupContents, 'history'> {
   const { engine, clock, ordering } = node.parts
-  const { history: kept, ...rest } = node.replicated()
+  // A restored store begins a log and a lineage of its own, so it has no use for the spans.
+  const { history: kept, spans: _, ...rest } = node.replicated()
   const replicated = { ...rest, unfinished: [], purge: undefined, history: kept && source?.describe(kept) }
   const cluster = ordering.members && { clusterId: ordering.members.view().clusterId }
   // During an upgrade, this node's definition is ahead of the stored data.

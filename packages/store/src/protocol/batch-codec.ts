@@ -3,7 +3,7 @@ import type { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import { type BatchHistory, readBatchHistory, writeBatchHistory } from './history/batch-history.ts'
 import { VarintReader, writeBytes, writeVarint } from '../schema/bytes/varint.ts'
 
-/** Chosen at random by the writer of a batch, so that it recognizes its own. */
+/** Chosen by the writer of a batch, so that it recognizes its own. It is random, or counted from a random start: see ancestry.ts. */
 export type BatchId = number
 
 /** The id before the first batch. */

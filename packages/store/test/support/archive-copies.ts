@@ -16,8 +16,12 @@ export const write = (store: Any, ...users: string[]) =>
  * A store with one archived chunk, and a copy of its directory. Each has its own way to the same objects. If `isLate`, the original writes
  * again before the copy opens.
  */
-export async function originalAndCopy(t: Test, copyOptions: object = {}, { isLate = false } = {}) {
-  const tools = archiving(t)
+export async function originalAndCopy(
+  t: Test,
+  copyOptions: object = {},
+  { isLate = false, archive: own = {} } = {},
+) {
+  const tools = archiving(t, own)
   const { open, root, bucket, options } = tools
   const original = await open()
   await original.execute.note({ user: 'ann', text: 'shared' })

@@ -62,7 +62,8 @@ export async function openArchive<D extends Definition>(
     warn(error)
   }
   const lineage = await lineageFor(objects, archive, until, source.lineage)
-  const destination: Destination = { lineage, until, end: await endOf(objects, lineage) }
+  const heir = archive.lineages.find(({ id }) => id === source.lineage && id !== lineage.id)
+  const destination: Destination = { lineage, heir, until, end: await endOf(objects, lineage) }
   const reading = { objects, onRead, undone: new Set(typeof choice === 'object' ? choice.undo : []) }
   let damage: StoreError | undefined
   for (const { name } of basesFor(lineage.bases, until).usable) {
@@ -84,6 +85,11 @@ export async function openArchive<D extends Definition>(
         options,
       )
       const point = { lineage: lineage.id, offset: route.point.offset, timeMs: route.point.timeMs }
+      if (route.unlinkedAt !== undefined)
+        logger.warn(
+          { code: 'STORE_ARCHIVE_GAP', ...point, after: route.unlinkedAt },
+          `nothing links offset ${point.offset} to the writes that follow the gap after offset ${route.unlinkedAt}; if a copy of the store has archived to this folder, the restored rows may be the copy's`,
+        )
       logger.info(point, `restoring the archive to offset ${point.offset}`)
       await Promise.resolve(point)
         .then(onPoint)

@@ -6,6 +6,7 @@ import type { SourceNode } from '../../node/take-backup.ts'
 import { bounds, type Trouble } from '../../problems/problem.ts'
 import type { Problems } from '../../problems/problems.ts'
 import { Retry, type RetryPorts } from '../../problems/retry.ts'
+import { holds } from '../../protocol/ancestry.ts'
 import { type Batch, finalBatch } from '../../protocol/batch-codec.ts'
 import type { OrderedBatch } from '../../protocol/ordering.ts'
 import type { ArchiveStatus } from '../../protocol/status.ts'
@@ -133,7 +134,11 @@ export class Archiver implements NodeArchiver {
       chunk: this.#repeat(this.#chunkRetry, () => this.#step()),
       base: this.#repeat(
         retryOf('base', 'cannot write or check a base of the archive', 10_000),
-        ifBasesTurn((upkeep) => upkeep.writeBaseIfDue().then(() => upkeep.auditIfDue())),
+        ifBasesTurn(async (upkeep) => {
+          // A base that preceded the permanent history would lack the events that are acknowledged already.
+          if (!node().eventHistory.isExpected) await upkeep.writeBaseIfDue()
+          await upkeep.auditIfDue()
+        }),
       ),
       retention: this.#repeat(
         retryOf('retention', 'cannot delete what has expired in the archive', 30_000),
@@ -307,7 +312,8 @@ export class Archiver implements NodeArchiver {
       // Without the barrier, a node that lags would take the head of its own log for another's.
       if (chunks.isUnknown(stranger)) await ports.node.barrier()
       if (chunks.isUnknown(stranger)) chunks.rivals = stranger.chunk === undefined ? [] : [stranger.chunk]
-      else if (!ports.backlog.has(stranger.last)) {
+      else if (!ports.backlog.has(stranger.last) && holds(ports.backlog.spans, stranger.last) !== true) {
+        // The head is older than the spans, so only overlapping chunks can show another log.
         const rivals = await rivalsAt(ports.objects, lineage, stranger.last.offset)
         chunks.rivals ??= rivals?.map(({ name }) => name)
       }

@@ -7,6 +7,7 @@ import type { State } from '../../state-machine/image/state.ts'
 import type { Memories } from '../../state-machine/commands/transaction.ts'
 import type { StoreError } from '../../errors.ts'
 import { migrateCommand } from '../../state-machine/migrations/migrations.ts'
+import { lineageCommand, lineageOf } from '../../state-machine/system/lineage-command.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import {
   announceCommand,
@@ -80,6 +81,7 @@ export class CommandExecutor {
     this.#sentState = state
     this.#sentSchemas = memberSchemas
     this.#sent = new SentBatches(options, last)
+    if (lineageOf(state) !== undefined) this.#sent.countIds()
     this.#room = new BatchRoom(options.limits)
     const ports = { ...options, logger: options.logger ?? silentLogger }
     const latest = () => ({ state: this.#newest, recorded: this.#schemas.recorded })
@@ -164,6 +166,7 @@ export class CommandExecutor {
     if (this.#sent.last.id === finalBatch)
       return this.#pending.reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
+    if (request.command === lineageCommand) this.#sent.countIds()
     if (request.mark !== undefined) return this.#mark(waiting, request.mark)
     const pause = tables?.writeFailure === undefined ? tables?.ready() : undefined
     if (pause !== undefined) return this.#executeAfter(pause, waiting)

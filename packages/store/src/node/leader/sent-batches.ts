@@ -1,3 +1,4 @@
+import { firstCountedId, randomBatchId } from '../../protocol/ancestry.ts'
 import { type BatchId, writeBatch } from '../../protocol/batch-codec.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Piece } from '../../protocol/batch-pieces.ts'
@@ -20,6 +21,9 @@ export class SentBatches {
   readonly #sent: SentBatch[] = []
   readonly #bytes = new ByteWriter(65_536)
   #last: Folded['last']
+  #countsIds = false
+  /** It never goes back, so the id of a void batch is not used again. */
+  #nextId: BatchId | undefined
 
   constructor(options: Pick<CommandExecutorOptions, 'ordering' | 'random'>, last: Folded['last']) {
     this.#options = options
@@ -36,16 +40,18 @@ export class SentBatches {
     return this.#sent.findLast(({ executed }) => executed !== undefined)?.executed
   }
 
+  /** Gives the following batches consecutive ids, so that the log remembers them in one span. */
+  countIds(): void {
+    this.#countsIds = true
+  }
+
   /** @returns false if the backend refuses it */
-  append(
-    piece: Piece,
-    executed: ExecutedBatch,
-    id: BatchId = 1 + Math.floor(this.#options.random() * 2 ** 52),
-  ): boolean {
+  append(piece: Piece, executed: ExecutedBatch, id: BatchId = this.#idFor(piece, executed)): boolean {
     const header = { id, previous: this.#last.id, now: executed.now }
     this.#bytes.length = 0
     writeBatch(this.#bytes, { ...header, ...piece })
     if (!this.#options.ordering.append(this.#bytes.written())) return false
+    if (id === this.#nextId) this.#nextId += 1
     this.#last = header
     this.#sent.push({ id, executed: piece.isContinued ? undefined : executed })
     return true
@@ -68,5 +74,11 @@ export class SentBatches {
   restart(last: Folded['last']): void {
     for (const { outcome } of this.#sent.splice(0)) outcome?.resolve()
     this.#last = last
+  }
+
+  #idFor({ records }: Piece, { now }: ExecutedBatch): BatchId {
+    const { random } = this.#options
+    if (!this.#countsIds) return randomBatchId(random)
+    return (this.#nextId ??= firstCountedId(random, { previous: this.#last.id, now }, records))
   }
 }

@@ -23,6 +23,8 @@ import { type PurgeState, withPurgeMark } from '../../protocol/history/purge-sta
 import { purgedAnswer } from '../../protocol/history/rejection.ts'
 import type { OrderedBatch } from '../../protocol/ordering.ts'
 import { readReplicated, type Replicated, ReplicatedReader, writeReplicated } from './snapshot.ts'
+import { type BatchSpan, extend, isCounted, type Spans } from '../../protocol/ancestry.ts'
+import { lineageOf } from '../../state-machine/system/lineage-command.ts'
 import { LastImport } from './last-import.ts'
 
 /** A step from one state to the next. */
@@ -91,6 +93,7 @@ export class Replica {
   #folded: Folded
   #history: HistoryState | undefined
   #purge: PurgeState | undefined
+  #spans: BatchSpan[] = []
   readonly lastImport: LastImport = new LastImport()
   #executor: BatchWriter | undefined
   #isReplaying = false
@@ -112,6 +115,11 @@ export class Replica {
   /** Undefined until the first purge. */
   get purge(): PurgeState | undefined {
     return this.#purge
+  }
+
+  /** The batches of the log; none unless the store has a lineage. The array grows until a snapshot replaces it. */
+  get spans(): Spans {
+    return this.#spans
   }
 
   /** No multi-batch transaction is in progress. */
@@ -159,7 +167,7 @@ export class Replica {
     return (isReplacing || this.#history?.phase === 'copying') && this.#folded.state.offset === 0
   }
 
-  /** Everything that a snapshot holds. Its `sessions` keep changing. */
+  /** Everything that a snapshot holds. Its `sessions` and `spans` keep changing. */
   get replicated(): Replicated {
     return {
       ...this.#folded,
@@ -167,6 +175,7 @@ export class Replica {
       unfinished: this.#unfinished,
       history: this.#history,
       purge: this.#purge,
+      spans: this.#spans,
     }
   }
 
@@ -205,7 +214,9 @@ export class Replica {
     for (const ordered of batches) {
       const batch = read(ordered.bytes)
       decoded.push({ position: ordered.position, bytes: ordered.bytes, decoded: batch })
+      const before = this.#folded.state
       const own = this.#fold(batch, records)
+      if (this.#spans.length > 0 || isCounted(batch.id)) this.#remember(batch, before)
       this.#takeMark(batch, ordered.position)
       this.#options.onBatch?.(batch, ordered)
       if (own !== undefined) settle.push(own)
@@ -282,6 +293,13 @@ export class Replica {
     return own?.settle
   }
 
+  #remember(batch: Batch, before: State): void {
+    const { state } = this.#folded
+    if (this.#spans.length === 0 && lineageOf(state) === undefined) return
+    // The spans of a replacement come with its state, and end at that offset.
+    extend(this.#spans, batch, (batch.replaces === true ? state : before).offset)
+  }
+
   #takeMark({ id, now, history: given }: Batch, position: number): void {
     if (given?.mark === undefined) return
     const before = { history: withMark(this.#history, given, { id, position, now }), purge: this.#purge }
@@ -344,12 +362,13 @@ export class Replica {
   }
 
   #take(
-    { state, last, memberSchemas, sessions, unfinished, history, purge }: Replicated,
+    { state, last, memberSchemas, sessions, unfinished, history, purge, spans = [] }: Replicated,
     disk: DiskState | undefined,
   ): void {
     void this.#disk?.discard()
     this.#disk = disk
     this.#purge = purge
+    this.#spans = spans.map((span) => Object.assign({}, span))
     this.#history = history
     this.lastImport.forget()
     this.#folded = { state, last, memberSchemas }

@@ -1,5 +1,6 @@
 import { type Clock, isInstance, sleep } from '@quorate/base'
 import type { DiskState } from '../../disk-tables/disk-state.ts'
+import { readSpans, type Spans, writeSpans } from '../../protocol/ancestry.ts'
 import { storedSchemaIn } from '../../protocol/announcements.ts'
 import {
   type HistoryState,
@@ -26,6 +27,8 @@ export interface Replicated extends Folded {
   readonly unfinished: readonly Uint8Array[]
   readonly history?: HistoryState | undefined
   readonly purge?: PurgeState | undefined
+  /** They end the head, where release 0.8 ignores them. A node that has loaded a snapshot of that release has fewer than others. */
+  readonly spans?: Spans | undefined
 }
 
 /** A release refuses the versions of later ones, and so cannot compact a permanent history, or write to it without tags. */
@@ -39,7 +42,7 @@ const sliceBytes = 32_768
 
 /**
  * A snapshot in pieces: the length of its head, the head, and the state as the engine has it. docs/formats.md describes
- * its bytes, which are the same on every node. What `replicated` holds may change after the call.
+ * its bytes, which are the same on every node but for the spans. What `replicated` holds may change after the call.
  *
  * @param records - takes the place of the state's pieces after the one with its offset
  */
@@ -199,6 +202,7 @@ export function encodeHead({
   sessions,
   history,
   purge,
+  spans = [],
 }: Replicated): Uint8Array {
   const parts =
     (history ? part.history : 0) +
@@ -228,6 +232,7 @@ export function encodeHead({
   if (history !== undefined) writeHistoryState(out, history)
   if (history?.erasure !== undefined) writeErasureState(out, history.erasure)
   if (purge !== undefined) writePurgeState(out, purge)
+  if (spans.length > 0) writeSpans(out, spans)
   out.bytes.writeUInt32BE(out.length - lengthBytes)
   return out.written()
 }
@@ -251,7 +256,8 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
     const base = has(part.history) ? readHistoryState(reader, has(part.generations)) : undefined
     const history = base && has(part.erasure) ? { ...base, erasure: readErasureState(reader) } : base
     const purge = has(part.purge) ? readPurgeState(reader) : undefined
-    return { last, memberSchemas, unfinished, sessions, history, purge }
+    const spans = reader.left > 0 ? readSpans(reader) : undefined
+    return { last, memberSchemas, unfinished, sessions, history, purge, ...(spans && { spans }) }
   } catch (error) {
     throw isInstance(error, RangeError) ? invalid(error.message) : error
   }

@@ -1,4 +1,5 @@
 import type { Clock, Random } from '@quorate/base'
+import { isCounted, movedId, randomBatchId } from '../../protocol/ancestry.ts'
 import {
   type Batch,
   type BatchHeader,
@@ -62,6 +63,8 @@ export class StoreCopy {
   #sentCount = 0
   #lastId = noBatch
   #now = 0
+  /** The target has spans, which must hold every later batch of the source. */
+  #hasSpans = false
   #failure: StoreError | undefined
   #changed = Promise.withResolvers<void>()
   /** Serializes the writes. */
@@ -129,6 +132,7 @@ export class StoreCopy {
   /** Queues a snapshot of `replicated`, which may change after the call. `now` is the timestamp of its batches. */
   addState(engine: Machine, replicated: Replicated, now: number, records?: AsyncIterable<Uint8Array>): void {
     const contents = writeReplicated(engine, { ...replicated, purge: undefined }, records)
+    this.#hasSpans = (replicated.spans?.length ?? 0) > 0
     const mark = replicated.history && markOf('resume', replicated.state.offset)
     this.#enqueue(() => this.#writeState(contents, Math.max(now, this.#now), mark))
   }
@@ -146,12 +150,17 @@ export class StoreCopy {
           this.#fail(
             'the source is switching on permanent history, or advancing its offsets. Try again afterwards',
           )
-        // The target has its own members, and rewrites its own history.
-        if (batch.id !== finalBatch && (kind === undefined || kind === 'erase'))
+        if (batch.id === finalBatch) continue
+        this.#hasSpans ||= isCounted(batch.id)
+        const id = this.#hasSpans ? movedId(batch.id) : undefined
+        // The target has its own members, and rewrites its own history. Of a step of a rewrite, it needs only the id.
+        if (kind === undefined || kind === 'erase')
           await this.#writeInPieces(
             { ...batch, announced: batch.announced.filter(({ nodeId }) => nodeId === recordedSchemaId) },
             each.bytes.length,
+            id,
           )
+        else if (id !== undefined) await this.#write(emptyBatch(batch.now), id)
       }
       this.#waitingBytes -= bytes
     })
@@ -203,9 +212,7 @@ export class StoreCopy {
   }
 
   #writeMark(mark: HistoryMark, tags?: Uint8Array): Promise<void> {
-    const header = { id: noBatch, previous: noBatch, now: this.#now, continues: false, isContinued: false }
-    const history = { mark, metadata: [], receipts: [], tags }
-    return this.#write({ ...header, records: new Uint8Array(), answered: [], announced: [], history })
+    return this.#write({ ...emptyBatch(this.#now), history: { mark, metadata: [], receipts: [], tags } })
   }
 
   async #writeState(
@@ -229,30 +236,25 @@ export class StoreCopy {
     await this.#write({ ...header, continues, isContinued: false, records: new Uint8Array(), history })
   }
 
-  /** The source's batch of `bytes` may exceed a frame of the target. */
-  async #writeInPieces(batch: Batch, bytes: number): Promise<void> {
+  /** The source's batch of `bytes` may exceed a frame of the target. The last piece gets `id`. */
+  async #writeInPieces(batch: Batch, bytes: number, id: BatchId | undefined): Promise<void> {
     const excess = bytes + batchOverheadBytes - payloadBytes(this.#options.ordering.maxFrameBytes)
-    if (excess <= 0) return this.#write(batch)
+    if (excess <= 0) return this.#write(batch, id)
     const { records, history } = batch
     const lastBytes = records.length + (history?.tags?.length ?? 0) - excess
     for (const piece of piecesOf(batch, records, history?.tags, this.#maxBatchBytes, lastBytes)) {
       const continues = batch.continues || piece.continues
-      await this.#write({
-        ...batch,
-        ...piece,
-        continues,
-        isContinued: batch.isContinued || piece.isContinued,
-      })
+      const isContinued = batch.isContinued || piece.isContinued
+      await this.#write({ ...batch, ...piece, continues, isContinued }, piece.isContinued ? undefined : id)
     }
   }
 
   /** Appends a batch after the last one, under a new id. */
-  async #write(batch: Batch): Promise<void> {
+  async #write(batch: Batch, id: BatchId = randomBatchId(this.#options.random)): Promise<void> {
     while (this.#sentBytes > maxSentBytes) await this.#next()
     // A backend applies this node's own batches without asking.
     await this.ready()
     this.#assertHealthy()
-    const id = 1 + Math.floor(this.#options.random() * 2 ** 52)
     this.#bytes.length = 0
     writeBatch(this.#bytes, { ...batch, id, previous: this.#lastId })
     if (!this.#options.ordering.append(this.#bytes.written())) this.#fail('its log refused a batch')
@@ -302,4 +304,9 @@ export class StoreCopy {
   #assertHealthy(): void {
     if (this.#failure !== undefined) throw this.#failure
   }
+}
+
+function emptyBatch(now: number): Batch {
+  const header = { id: noBatch, previous: noBatch, now, continues: false, isContinued: false }
+  return { ...header, records: new Uint8Array(), answered: [], announced: [] }
 }

@@ -5,6 +5,7 @@ import {
   decodeChunk,
   encodeChunk,
   exitSchema,
+  manifestSchema,
 } from '../../../src/features/archive/format/documents.ts'
 import { unseal } from '../../../src/features/archive/format/envelope.ts'
 import { describeArchive, directoryBucket, restoreStore } from '../../../src/index.ts'
@@ -60,4 +61,20 @@ t.test('a fork in layout 2 is restored', async (t) => {
       const stored = JSON.parse(Buffer.from(unseal(name, (await bucket.get(name))!, undefined)).toString())
       t.strictSame(schema.parse(stored), stored)
     }
+})
+
+// The first base has the row `shared`. A copy has archived the row `copy`, and the original has then written a base after a gap.
+t.test('the spans of layout 3 show a fork that a gap hides', async (t) => {
+  const [root, bucket] = [t.testdir(), directoryBucket(join(fixture, '../archive-3'))]
+  const usersAt = async (until: number) => {
+    await using store = await restoreStore(people, { bucket, until }, { path: join(root, `${until}`) })
+    return [...store.image.profiles].map(({ user }) => user).toSorted()
+  }
+  t.same(await usersAt(2), ['shared'])
+  await t.rejects(usersAt(3), { code: 'STORE_ARCHIVE_LINEAGES', details: { offset: 2 } })
+  t.same(await usersAt(4), ['original 0', 'original 1', 'shared'])
+  for await (const name of bucket.list('bases/')) {
+    const stored = JSON.parse(Buffer.from(unseal(name, (await bucket.get(name))!, undefined)).toString())
+    t.strictSame(manifestSchema.parse(stored), stored)
+  }
 })

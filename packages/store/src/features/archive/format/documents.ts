@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { maxSpans, spansVersion } from '../../../protocol/ancestry.ts'
 import { VarintReader, writeBytes, writeVarint } from '../../../schema/bytes/varint.ts'
 import { ByteWriter } from '../../../schema/bytes/byte-writer.ts'
 import type { Outline } from '../../../schema/codecs/shape.ts'
@@ -50,8 +51,18 @@ export const headSchema = z.object({
 /** Says how far a lineage is archived. A restore needs it only to notice that the newest object is missing. */
 export type Head = z.output<typeof headSchema>
 
+const spanSchema = z.object({ first: count, last: count, offset: count, timeMs: count })
+
+const spansSchema = z.union([
+  z.object({ version: z.literal(spansVersion), list: z.array(spanSchema).max(maxSpans).readonly() }),
+  // The spans of a later release count as absent, and so as no evidence.
+  z.object({ version: count.gt(spansVersion) }).transform(() => undefined),
+])
+
 export const manifestSchema = z.object({
   point: pointSchema,
+  /** The batches of the log that has written the base. Release 0.8 writes none. */
+  spans: spansSchema.optional(),
   parent: z.string().optional(),
   previous: z.string().optional(),
   /** A lower bound on the times of the erasures and purges since the previous base. */
@@ -102,6 +113,8 @@ const forkSchema = z.object({
   objects: z.array(z.string()),
   /** The other log appeared while it was running, so this is not a rollback. The lineage has then named two logs, and the other must leave too. */
   wasRunning: z.boolean(),
+  /** The spans of the log that has left did not reach back to `after`, so the logs may have parted before it. */
+  isUncertain: z.boolean().optional(),
 })
 
 /** Where a log has parted from another in their lineage. */

@@ -1,6 +1,7 @@
 import { assertInvariant } from '@quorate/base'
 import { StoreError } from '../../../errors.ts'
-import type { Point } from '../format/documents.ts'
+import { holds } from '../../../protocol/ancestry.ts'
+import type { Manifest, Point } from '../format/documents.ts'
 import { damaged } from '../format/envelope.ts'
 import { type ChunkName, parseBaseName, parseChunkName } from '../format/names.ts'
 import { type ArchiveObjects, ifDamaged, ifUnusable } from '../objects.ts'
@@ -19,8 +20,11 @@ export interface Transaction extends Pick<Point, 'offset' | 'hash' | 'timeMs'> {
 export class Chain {
   /** The next transaction is beyond `until`. */
   hasPassed = false
+  /** A chunk in which another log reaches the offset of the base. */
+  crossing: string | undefined
   readonly #objects: ArchiveObjects
   readonly #lineage: StoredLineage
+  readonly #base: Manifest
   #id: number
   #offset: number
   /**
@@ -30,11 +34,12 @@ export class Chain {
   #damage: StoreError | undefined
   #unconnected: ChunkName | undefined
 
-  constructor(objects: ArchiveObjects, lineage: StoredLineage, base: Point) {
+  constructor(objects: ArchiveObjects, lineage: StoredLineage, base: Manifest) {
     this.#objects = objects
     this.#lineage = lineage
-    this.#id = base.id
-    this.#offset = base.offset
+    this.#base = base
+    this.#id = base.point.id
+    this.#offset = base.point.offset
   }
 
   /**
@@ -74,7 +79,8 @@ export class Chain {
       onRead(chunk?.bytes ?? 0)
       const found = decodedBatches(name.name, chunk?.batches ?? [])
       const rivals = detector.add(name, found)
-      if (rivals !== undefined) throw rivalsError(this.#lineage, rivals)
+      if (rivals !== undefined) throw await rivalsError(this.#objects, this.#lineage, this.#base, rivals)
+      if (this.#isCrossedBy(name, found)) this.crossing ??= name.name
       const before = this.#id
       for (const batch of this.hasPassed ? [] : found) {
         const { decoded, offset, hash } = batch
@@ -117,6 +123,13 @@ export class Chain {
       offset,
       ...(resumesAt !== undefined && { resumesAt }),
     })
+  }
+
+  #isCrossedBy({ fromOffset }: ChunkName, batches: readonly DecodedBatch[]): boolean {
+    const { point, spans } = this.#base
+    const reaching =
+      fromOffset < point.offset ? batches.find(({ offset }) => offset >= point.offset) : undefined
+    return reaching !== undefined && holds(spans?.list, { ...point, id: reaching.decoded.id }) === false
   }
 
   readonly #noteDamage = ifDamaged((error) => (this.#damage ??= error))

@@ -14,13 +14,16 @@ import type { ArchiveObjects } from '../objects.ts'
 import { assertLastBefore } from '../overlaps.ts'
 import { basesFor, isBeyond, type Until } from '../planner.ts'
 import { Chain, missingBases } from './chain.ts'
+import { checkDescent } from './descent.ts'
 import { rivalsAt } from './fork-detector.ts'
-import { rivalsError } from './forks.ts'
+import { otherLogError, rivalsError } from './forks.ts'
 import type { End, StoredLineage } from './lineages.ts'
 
 /** What a restore is to reach. */
 export interface Destination {
   readonly lineage: StoredLineage
+  /** The lineage that was asked for, if the point precedes the fork at which that one has begun. */
+  readonly heir: StoredLineage | undefined
   readonly until: Until
   readonly end: End
 }
@@ -32,6 +35,8 @@ export interface Route {
   readonly steps: readonly (() => Promise<readonly ArchivedBatch[]>)[]
   /** The last purge on the way. */
   readonly purge: PurgeStart | undefined
+  /** The offset of a later gap or fork, across which nothing shows that the log has had the point. */
+  readonly unlinkedAt: number | undefined
 }
 
 const stepBytes = 2_097_152
@@ -53,9 +58,10 @@ export async function findRoute(
   const headOffset = lineage.head?.last.offset ?? Infinity
   const rivals =
     headOffset < base.point.offset ? await rivalsAt(objects, lineage, headOffset, until) : undefined
-  if (rivals !== undefined) throw rivalsError(lineage, rivals)
+  if (rivals !== undefined) throw await rivalsError(objects, lineage, base, rivals)
   const steps: Route['steps'][number][] = []
   let point: Route['point'] = base.point
+  let reachedBy = base.point.id
   let purge: Route['purge']
   let step: ArchivedBatch[] = []
   let bytes = 0
@@ -65,8 +71,10 @@ export async function findRoute(
     step = []
     bytes = 0
   }
-  const chain = new Chain(objects, lineage, base.point)
+  const chain = new Chain(objects, lineage, base)
   for await (const { batches, ...after } of chain.transactions(until, onRead)) {
+    // A batch without records may be of one log alone, although both have the rows at its offset.
+    if (after.offset > point.offset) reachedBy = batches.at(-1)!.decoded.id
     point = after
     if (batches[0]!.decoded.history?.mark?.kind === 'purge') purge = { ...after, position: 0 }
     step.push(...batches)
@@ -76,14 +84,22 @@ export async function findRoute(
   // Unless the chain has passed `until`, it must reach the requested offset, the next base or the end.
   // Otherwise writes may be missing.
   const target = until.offset ?? basesFor(lineage.bases, until).next?.offset ?? end.offset
-  if (!chain.hasPassed && point.offset < target) throw await chain.whyEnded(target)
+  const isComplete = chain.hasPassed || point.offset >= target
+  // Beyond the base, the chain has compared the chunks of the two logs.
+  const crossing = point.offset === base.point.offset ? chain.crossing : undefined
+  if (!isComplete)
+    throw await (crossing === undefined
+      ? chain.whyEnded(target)
+      : otherLogError(objects, lineage, base, point.offset, crossing))
+  const reached = { base, point: { id: reachedBy, offset: point.offset }, crossing }
+  const unlinkedAt = await checkDescent(objects, destination, reached)
   if (until.timeMs !== undefined) assertLastBefore(until.timeMs, point, lineage.head, [...lineage.bases, end])
   if (step.length > 0) await endStep()
   assertInvariant(
     point.offset >= base.point.offset && !isBeyond(point, until),
     'a route ends between its base and `until`',
   )
-  return { point, steps, purge }
+  return { point, steps, purge, unlinkedAt }
 }
 
 /** Why no base lies before the destination. */

@@ -3,9 +3,10 @@
  * are its own. Without them, the lineage holds only the log that has stayed.
  */
 import { StoreError } from '../../../errors.ts'
-import type { Fork } from '../format/documents.ts'
+import type { Fork, Manifest } from '../format/documents.ts'
 import type { ArchiveObjects } from '../objects.ts'
 import { basesFor, type Until } from '../planner.ts'
+import { commonPoint } from './common-point.ts'
 import type { Rivals } from './fork-detector.ts'
 import { chooseLineage, endOf, type StoredArchive, type StoredLineage } from './lineages.ts'
 
@@ -48,9 +49,35 @@ export function without(lineage: StoredLineage, forks: readonly Fork[] = forksOf
 }
 
 /** STORE_ARCHIVE_LINEAGES for a fork that only the chunks show. */
-export function rivalsError(lineage: StoredLineage, rivals: Rivals): StoreError {
-  const after = Math.min(...rivals.map(({ fromOffset }) => fromOffset))
+export async function rivalsError(
+  objects: ArchiveObjects,
+  lineage: StoredLineage,
+  { spans, point }: Manifest,
+  rivals: Rivals,
+): Promise<StoreError> {
+  const from = Math.min(...rivals.map(({ fromOffset }) => fromOffset))
+  // The chunks may overlap only long after the fork, if one of the logs has a gap.
+  const common =
+    spans && (await commonPoint(objects, lineage.id, { spans: spans.list, end: point.offset }, from))
+  const after = common === undefined || common.limit === from ? from : (common.point?.offset ?? common.limit)
   return forkError(lineage, { after }, `: one wrote ${rivals[0].name}, and the other ${rivals[1].name}`)
+}
+
+/** STORE_ARCHIVE_LINEAGES for a point at `offset` that the log of `base` does not have, as `object` shows. */
+export async function otherLogError(
+  objects: ArchiveObjects,
+  lineage: StoredLineage,
+  base: Manifest,
+  offset: number,
+  object: string,
+): Promise<StoreError> {
+  const log = { spans: base.spans?.list ?? [], end: base.point.offset }
+  const { point, limit } = await commonPoint(objects, lineage.id, log, offset - 1)
+  return forkError(
+    lineage,
+    { after: point?.offset ?? limit },
+    `: ${object} is of another log than offset ${offset}`,
+  )
 }
 
 /** The points before a fork are in the lineage that the log has left. */
@@ -66,8 +93,11 @@ function ancestorAt(all: readonly StoredLineage[], lineage: StoredLineage, until
   return lineage
 }
 
-function forksOf({ exits }: StoredLineage): Fork[] {
-  return [...exits.values()].flatMap(({ fork }) => fork ?? [])
+/** The earliest first. */
+export function forksOf({ exits }: StoredLineage): Fork[] {
+  return [...exits.values()]
+    .flatMap(({ fork }) => fork ?? [])
+    .toSorted((one, other) => one.after - other.after)
 }
 
 /** Whether the two logs may differ at `until`. */
@@ -85,7 +115,13 @@ function isShared({ wasRunning, last }: Fork, { offset, timeMs = Infinity }: Unt
   return wasRunning && (offset === undefined ? timeMs <= last.timeMs : offset <= last.offset)
 }
 
-function forkError({ id, exits }: StoredLineage, { after }: Pick<Fork, 'after'>, proof = ''): StoreError {
+function forkError(lineage: StoredLineage, found: Pick<Fork, 'after'>, proof = ''): StoreError {
+  const { id, exits } = lineage
+  // The exit of the other log may refuse that offset too.
+  const after = forksOf(lineage).reduceRight(
+    (offset, fork) => (isAcross(fork, { offset }) && isShared(fork, { offset }) ? fork.after : offset),
+    found.after,
+  )
   const left = [...exits].filter(([, { fork }]) => fork !== undefined).map(([child]) => child)
   const next =
     left.length === 0

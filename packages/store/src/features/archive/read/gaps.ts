@@ -1,9 +1,13 @@
 import type { Point } from '../format/documents.ts'
-import type { ChunkName } from '../format/names.ts'
+import type { BaseName, ChunkName } from '../format/names.ts'
 import type { ArchiveObjects } from '../objects.ts'
 import { chunksFrom, type StoredLineage } from './lineages.ts'
 
-type Edge = Pick<Point, 'offset' | 'timeMs'>
+/** The last point that the chunks reach, or else their base, and the next base. */
+interface Gap {
+  readonly after: Point | BaseName
+  readonly resumesAt: BaseName | undefined
+}
 
 /**
  * The gaps that the writers have left. Each lies before the first base of a run, or after the last base if the newest run has none, so
@@ -11,8 +15,8 @@ type Edge = Pick<Point, 'offset' | 'timeMs'>
  */
 export async function gapsIn(
   objects: ArchiveObjects,
-  { id, bases, head }: StoredLineage,
-): Promise<{ readonly after: Edge; readonly resumesAt: Edge | undefined }[]> {
+  { id, bases, head }: Pick<StoredLineage, 'id' | 'bases' | 'head'>,
+): Promise<Gap[]> {
   const gaps = []
   for (const [index, base] of bases.entries()) {
     const next = bases[index + 1]

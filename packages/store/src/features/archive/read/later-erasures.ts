@@ -82,7 +82,7 @@ export class LaterErasures {
     if (base.point.erasureOffset > point)
       await erasures.#readBase(() => eventsIn(objects, base.history?.segments ?? [], onRead))
     if (base.point.erasureOffset >= end.erasureOffset) return erasures
-    const chain = new Chain(objects, lineage, base.point)
+    const chain = new Chain(objects, lineage, base)
     for await (const { offset, batches } of chain.transactions({}, onRead)) {
       if (offset > point && batches.some(({ decoded }) => decoded.history?.mark?.kind === 'erase'))
         erasures.#readRecords(Buffer.concat(batches.map(({ decoded }) => decoded.records)), offset)

@@ -1,5 +1,6 @@
 import { assertInvariant, type Clock } from '@quorate/base'
 import type { Replica } from '../../../node/replica/replica.ts'
+import type { Spans } from '../../../protocol/ancestry.ts'
 import { type Batch, noBatch, writeBatch } from '../../../protocol/batch-codec.ts'
 import { markOf } from '../../../protocol/history/batch-history.ts'
 import type { OrderedBatch } from '../../../protocol/ordering.ts'
@@ -8,7 +9,7 @@ import type { State } from '../../../state-machine/image/state.ts'
 import { type ArchivedBatch, type Point, unknownHash } from '../format/documents.ts'
 
 /** What a backlog reads of its node. */
-export type Applied = Pick<Replica, 'folded' | 'history' | 'isBetweenChanges'>
+export type Applied = Pick<Replica, 'folded' | 'history' | 'isBetweenChanges' | 'spans'>
 
 interface Entry extends Point, ArchivedBatch {}
 
@@ -24,6 +25,8 @@ export class Backlog {
   boundary: Point | undefined
   /** The offset of the last state that this process has loaded, and not computed. */
   loadedOffset = 0
+  /** The batches of the log, which reach further back than the entries. */
+  spans: Spans = []
   /** The time of the oldest write that was dropped before it was sent. */
   #lostSinceMs: number | undefined
   readonly #clock: Clock
@@ -82,6 +85,7 @@ export class Backlog {
     // and a base must follow.
     if (batch.replaces === true || eraOf(applied) !== this.#era) return this.reset(applied, position)
     assertInvariant(batch.previous === this.last.id, 'the batches of a backlog are consecutive')
+    this.spans = applied.spans
     const kind = batch.history?.mark?.kind
     const isKept = kind === undefined || kind === 'erase'
     const entry = { ...this.#pointOf(applied, position), bytes: isKept ? bytes : withoutContents(batch) }
@@ -98,6 +102,7 @@ export class Backlog {
     this.#start = this.#pointOf(applied, position)
     this.loadedOffset = this.#start.offset
     this.#era = eraOf(applied)
+    this.spans = applied.spans
     this.boundary = applied.isBetweenChanges ? this.#start : undefined
   }
 

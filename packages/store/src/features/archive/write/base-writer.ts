@@ -1,6 +1,7 @@
 import { assertInvariant, sleep } from '@quorate/base'
 import { takeBackup } from '../../../node/take-backup.ts'
-import { busySchema, type Manifest, type Point, segmentsOf } from '../format/documents.ts'
+import { spansVersion } from '../../../protocol/ancestry.ts'
+import { busySchema, type Manifest, segmentsOf } from '../format/documents.ts'
 import { type BaseName, baseName, parseSegmentName, segmentName, singleName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
 import { isAfter, maxBaseMs } from '../planner.ts'
@@ -93,6 +94,7 @@ export class BaseWriter {
     const start = Buffer.concat([(await snapshot.next()).value, (await snapshot.next()).value])
     const manifest: Manifest = {
       point: moment.point,
+      spans: moment.spans,
       parent,
       previous: previous?.name,
       erasedAtMs: moment.erasedAtMs,
@@ -109,6 +111,7 @@ export class BaseWriter {
     assertInvariant(header.offset === moment.point.offset, 'a base has the state that its name says')
     await objects.putJson(moment.base.name, manifest)
     this.#attempt = undefined
+    this.#chunks.ownBase = moment.base.name
     logger.info({ object: moment.base.name, offset: header.offset }, 'wrote a base to the archive')
     await this.#chunks.refreshBases()
     return segmentsOf(manifest).length
@@ -120,7 +123,7 @@ export class BaseWriter {
    */
   #moment(
     previous: BaseName | undefined,
-  ): { point: Point; base: BaseName; erasedAtMs: number | undefined } | undefined {
+  ): (Pick<Manifest, 'point' | 'spans' | 'erasedAtMs'> & { base: BaseName }) | undefined {
     const { backlog, clock } = this.#ports
     const chunks = this.#chunks
     if (!chunks.continuesHead() || backlog.boundary === undefined) return undefined
@@ -132,7 +135,8 @@ export class BaseWriter {
       run: chunks.head!.run.id,
       takenAtMs: clock.wallTime(),
     })
-    return { point, base, erasedAtMs: previous && erasedSince(previous, this.#ports) }
+    const spans = { version: spansVersion, list: structuredClone(backlog.spans) } as const
+    return { point, spans, base, erasedAtMs: previous && erasedSince(previous, this.#ports) }
   }
 
   /**

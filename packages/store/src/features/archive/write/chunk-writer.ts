@@ -1,4 +1,5 @@
 import { assertInvariant } from '@quorate/base'
+import { holds } from '../../../protocol/ancestry.ts'
 import { encodeChunk, type Head, unknownHash } from '../format/documents.ts'
 import { type BaseName, chunkName, singleName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
@@ -20,11 +21,15 @@ export class ChunkWriter {
   rivals: readonly string[] | undefined
   /** The chunks that this node has written. */
   sentCount = 0
+  /** The name of the last base that this node has written. Another one that is ahead of the chunks may be of another log. */
+  ownBase: string | undefined
   readonly #ports: WriterPorts
   /** The head that this node has last read or written. */
   #stored: Head | undefined
   /** The names of bases that do not lead to the head. */
   #distrusted = new Set<string>()
+  /** The last head that this node has found in its backlog, which may have dropped that batch since. */
+  #recognized: Head | undefined
 
   constructor(ports: WriterPorts, lineage: string) {
     this.#ports = ports
@@ -41,14 +46,20 @@ export class ChunkWriter {
     return restorableFrom(this.head, this.bases)
   }
 
-  /** The last offset of this log that can be restored. A head that is ahead of this node may be another log's. */
+  /** The last offset of this log that can be restored. A head or a base that this node cannot find in its log may be another log's. */
   get ownRestorable(): number {
-    const isInDoubt = this.head !== undefined && this.isUnknown(this.head)
-    const head = isInDoubt ? this.confirmed : this.head
-    const known = (isInDoubt ? head?.last : this.#ports.backlog.last)?.offset ?? 0
-    // A later base does not make the known offset restorable.
-    const bases = this.bases.filter(({ offset }) => offset <= known)
-    return Math.min(this.restorable, restorableFrom(head, bases), known)
+    const head = this.head !== undefined && this.#isOwn(this.head) ? this.head : this.confirmed
+    const bases = this.bases.filter(
+      ({ name, run, offset }) =>
+        name === this.ownBase || (run === head?.run.id && offset <= head.last.offset),
+    )
+    return Math.min(this.restorable, restorableFrom(head, bases))
+  }
+
+  #isOwn(head: Head): boolean {
+    const { backlog } = this.#ports
+    const isSeen = [this.confirmed, this.#recognized].some((seen) => seen?.last.id === head.last.id)
+    return isSeen || (holds(backlog.spans, head.last) ?? backlog.has(head.last))
   }
 
   /** Learns what other nodes have written. */
@@ -58,8 +69,8 @@ export class ChunkWriter {
     // Keep this node's head if the stored one is older: a delayed write may have put an old head back.
     const stored = this.#stored
     const own = this.head
-    if (stored !== undefined && (backlog.sent(stored.last) || stored.last.offset >= (own?.last.offset ?? 0)))
-      this.head = stored
+    if (stored !== undefined && backlog.sent(stored.last)) this.head = this.#recognized = stored
+    else if (stored !== undefined && stored.last.offset >= (own?.last.offset ?? 0)) this.head = stored
     if (!this.hasBase) await this.refreshBases()
   }
 
@@ -105,9 +116,12 @@ export class ChunkWriter {
     return true
   }
 
-  /** Whether `head` lies after the start of the backlog, and is not in it. After a barrier, such a head is another log's. */
+  /** Whether this node certainly lacks the last batch of `head`. After a barrier, such a head is another log's. */
   isUnknown({ last, run }: Head): boolean {
     const { backlog } = this.#ports
+    const isHeld = holds(backlog.spans, last)
+    if (isHeld !== undefined) return !isHeld
+    // Without spans, as under a leader of release 0.8, only a head after the start of the backlog can be told.
     const { offset, position } = backlog.start
     // Positions are comparable only within a run, and the position of a loaded state is not known.
     const isLater = run.id === this.confirmed?.run.id && position > 0 && last.position > position
@@ -120,7 +134,7 @@ export class ChunkWriter {
     if (backlog.boundary === undefined) return
     const last = pointIn(backlog.boundary)
     const before = this.head
-    const { restorable } = this
+    const restorable = this.ownRestorable
     const sinceMs = Math.min(
       backlog.unsentSinceMs ?? last.timeMs,
       (this.hasBase ? undefined : before?.run.sinceMs) ?? Infinity,
@@ -157,7 +171,7 @@ export class ChunkWriter {
     const run = {
       id: Math.floor(random() * 2 ** 52),
       sinceMs: clock.wallTime(),
-      restorable: differs ? 0 : this.restorable,
+      restorable: differs ? 0 : this.ownRestorable,
     }
     this.head = { ...head, last: pointIn(backlog.start), run }
     if (differs)

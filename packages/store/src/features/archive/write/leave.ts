@@ -1,7 +1,10 @@
 import { assertInvariant } from '@quorate/base'
+import { holds, nextWriteMs } from '../../../protocol/ancestry.ts'
+import { noBatch } from '../../../protocol/batch-codec.ts'
 import type { Fork, Point } from '../format/documents.ts'
 import { type ChunkName, parseChunkName } from '../format/names.ts'
 import { type ArchiveObjects, ifUnusable } from '../objects.ts'
+import { commonPoint } from '../read/common-point.ts'
 import { evidenceIn } from '../read/fork-detector.ts'
 import { chunksFrom } from '../read/lineages.ts'
 import type { ChunkWriter } from './chunk-writer.ts'
@@ -9,14 +12,14 @@ import type { WriterPorts } from './ports.ts'
 
 type Step = Pick<Point, 'id' | 'offset' | 'timeMs'>
 
+type ForkStart = Pick<Fork, 'after' | 'sinceMs' | 'ownSinceMs' | 'isUncertain'>
+
 /** Two running logs find each other within some dozens of chunks. */
 const maxWalkedChunks = 200
 
 /** Describes where this log has parted from the other one in its lineage. */
-export async function describeFork(
-  { objects, backlog, clock }: WriterPorts,
-  writer: ChunkWriter,
-): Promise<Fork> {
+export async function describeFork(ports: WriterPorts, writer: ChunkWriter): Promise<Fork> {
+  const { objects, backlog, clock } = ports
   const { lineage, confirmed: own, rivals = [] } = writer
   const unsent = backlog.points
   let chunks: ChunkName[] = []
@@ -33,8 +36,14 @@ export async function describeFork(
   const log = [...steps, ...unsent.slice(Number(steps.at(-1)?.id === unsent[0]!.id))]
   const names = chunks.map(({ name }) => name)
   const shared = await lastShared(objects, { id: lineage, hidden: new Set(names) }, log)
-  const after = log[shared.index]?.offset ?? 0
-  const ownSinceMs = shared.index < 0 ? 0 : (log[shared.index + 1]?.timeMs ?? clock.wallTime())
+  const sharedOffset = log[shared.index]?.offset
+  const nextOwnMs = log[shared.index + 1]?.timeMs ?? clock.wallTime()
+  const start: ForkStart = (await earlierStart(ports, writer, sharedOffset)) ?? {
+    after: sharedOffset ?? 0,
+    sinceMs: Math.min(nextOwnMs, shared.nextMs),
+    ownSinceMs: sharedOffset === undefined ? 0 : nextOwnMs,
+  }
+  const { after } = start
   const ownIds = new Set(log.slice(shared.index + 1).map(({ id }) => id))
   for (const base of names.length > 0 ? await objects.bases(lineage) : []) {
     const manifest =
@@ -43,8 +52,37 @@ export async function describeFork(
   }
   const last = { offset: backlog.last.offset, timeMs: clock.wallTime() }
   assertInvariant(after <= last.offset, 'a log shares only batches that it has')
-  const sinceMs = Math.min(ownSinceMs, shared.nextMs)
-  return { after, sinceMs, ownSinceMs, last, objects: names, wasRunning: own !== undefined }
+  return { ...start, last, objects: names, wasRunning: own !== undefined }
+}
+
+/**
+ * Finds a fork that precedes the batches which this node still has, by its spans.
+ *
+ * @param found - the last offset that those batches share with a chunk, which may be a chunk of this log alone
+ * @returns undefined if the spans know no better
+ */
+async function earlierStart(
+  { objects, backlog }: WriterPorts,
+  { lineage, confirmed }: ChunkWriter,
+  found: number | undefined,
+): Promise<ForkStart | undefined> {
+  const spans = structuredClone(backlog.spans)
+  if (spans.length === 0) return undefined
+  const common = await commonPoint(objects, lineage, { spans, end: Infinity }, found ?? backlog.last.offset)
+  if (common.limit === found) return undefined
+  // Every point of the fork has expired, or none was archived.
+  let { point = { id: noBatch, offset: common.limit, timeMs: 0 } } = common
+  let isCertain = common.point === undefined || holds(spans, point) !== undefined
+  if (!isCertain && confirmed !== undefined && confirmed.last.offset <= point.offset) {
+    point = confirmed.last
+    isCertain = true
+  }
+  const { offset: after } = point
+  const hasAllSince = confirmed?.last.offset === after && backlog.loadedOffset <= after
+  const unsentMs = (hasAllSince ? backlog.unsentSinceMs : undefined) ?? 0
+  const ownSinceMs = Math.max(point.timeMs + 1, nextWriteMs(spans, after), unsentMs)
+  const sinceMs = Math.min(ownSinceMs, common.otherMs)
+  return { after, sinceMs, ownSinceMs, ...(!isCertain && { isUncertain: true }) }
 }
 
 /**
