@@ -309,7 +309,13 @@ const liarReachNames = [
   'rollbacksRefused',
 ] as const
 
-const forkReachNames = ['storesCopied', 'forksParted', 'forkPointsRestored', 'forkPointsRefused'] as const
+const forkReachNames = [
+  'storesCopied',
+  'forksParted',
+  'forkPointsRestored',
+  'forkPointsRefused',
+  'pointsBeforeForkRestored',
+] as const
 
 /** What can happen in a campaign, by what runs on its nodes. */
 export const reachNames = {

@@ -60,7 +60,8 @@ export class ForkedArchive {
     const { time, random, report } = this.#options
     const wallTime = (): number => Math.floor(1_700_000_000_000 + time.nowMs)
     const warn = (fields: object, message?: string): void => {
-      if ('code' in fields && fields.code === 'STORE_ARCHIVE_DAMAGED' && !this.#hasLapsed(side))
+      const isDamage = 'code' in fields && fields.code === 'STORE_ARCHIVE_DAMAGED'
+      if (isDamage && !this.#hasLapsed(side) && !this.#isAbandoned(archiver.status.lineage))
         report(new Violation(restoreRule, `${side.name}: ${message}`))
     }
     const bucket = this.#bucket.on(own)
@@ -73,7 +74,7 @@ export class ForkedArchive {
         )
       return stored
     }
-    const archiver = new Archiver({
+    const archiver: Archiver = new Archiver({
       bucket: { ...bucket, put },
       node,
       clock: { now: () => own.now(), setTimer: own.setTimer.bind(own), wallTime },
@@ -83,14 +84,19 @@ export class ForkedArchive {
       // A copy with a short retention must not shorten that of the original.
       retainDays: (side === this.copy ? shortRetainMs : this.#retainMs) / 86_400_000,
       baseIntervalMs: this.#baseIntervalMs,
-      maxBacklogBytes: 33_554_432,
+      // An outage of the bucket overflows the small one, which leaves a gap.
+      maxBacklogBytes: random.pick([10_000, 33_554_432]),
       segmentBytes: 8_000,
     })
     const applied = archiver.applied.bind(archiver)
     archiver.applied = (batch, ordered, replica) => {
       if (!side.isKnown(ordered.position)) {
         const bytes = Uint8Array.from(ordered.bytes)
-        side.onApplied(ordered.position, { header: readBatch(bytes), bytes })
+        side.onApplied(ordered.position, {
+          header: readBatch(bytes),
+          bytes,
+          offset: replica.folded.state.offset,
+        })
       }
       applied(batch, ordered, replica)
     }
@@ -146,6 +152,34 @@ export class ForkedArchive {
     const side = random.pick(sides)
     const early = [...side.points.values()].filter(({ atMs }) => atMs >= copiedMs).slice(0, 4)
     if (early.length > 0) await this.#restore(side, random.pick(early), true)
+    await this.#restoreBeforeFork()
+  }
+
+  /** The last point that was reported before the fork must restore with the lineage of either side. The short retention has deleted it by now. */
+  async #restoreBeforeFork(): Promise<void> {
+    const { random, reach } = this.#options
+    const { original, copy } = this
+    const shared = original.sharedOffset(copy)
+    const points = [...original.points.values()].filter(({ offset }) => offset <= shared)
+    const point = points.toSorted((one, other) => one.offset - other.offset).at(-1)
+    if (point === undefined || this.#retainMs === shortRetainMs) return
+    const lineage = random.pick([point, original.latest, copy.latest])?.lineage ?? point.lineage
+    const bucket = bucketOf(this.#bucket.objects, async (request) => request())
+    const refusal = await restoreOutcome(this.#options, bucket, original, { ...point, lineage })
+    check(
+      refusal === undefined,
+      restoreRule,
+      () =>
+        `offset ${point.offset}, before the fork at ${shared}, in ${lineage}: ${refusal?.code}: ${refusal?.message}`,
+    )
+    reach.pointsBeforeForkRestored += 1
+  }
+
+  /** Both logs have left the lineage, so it expires. A node that is cut off from its log stays in it, and rightly misses its base. */
+  #isAbandoned(lineage: string | undefined): boolean {
+    const sides = [this.original, this.copy]
+    const isFirst = [...this.original.points.values()][0]?.lineage === lineage
+    return isFirst && sides.every(({ latest }) => latest !== undefined && latest.lineage !== lineage)
   }
 
   /** A store that has not renewed its claim for a whole retention counts as stopped, so its relative may have deleted its lineage. */

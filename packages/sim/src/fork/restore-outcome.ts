@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { silentLogger } from '@quorate/base'
+import { type Logger, silentLogger } from '@quorate/base'
 import { type Bucket, type Definition, restoreStore, StoreError } from '@quorate/store'
 import { engineOf, type StoreNode } from '@quorate/store/internal'
-import { check } from '../checks/violation.ts'
+import { check, type Rule } from '../checks/violation.ts'
 import type { ReportedPoint, Side } from './side.ts'
 
 /** The state of any store. */
@@ -20,6 +20,13 @@ export interface Modelled {
 
 export const restoreRule = 'a store and its copy each restore their own log'
 
+/** The logger of a restore. Every simulated log has all its spans, so they link each point to what follows it. @throws Violation */
+export function linkedLogger(rule: Rule): Logger {
+  const warn = (fields: object, message?: string): void =>
+    check(!('code' in fields && fields.code === 'STORE_ARCHIVE_GAP'), rule, () => `${message}`)
+  return { ...silentLogger, warn }
+}
+
 /** Restores `point` on the real disk. @returns the refusal, if any @throws Violation if the result is not the state of `side` */
 export async function restoreOutcome(
   { definition, opened = (state) => state }: Modelled,
@@ -30,10 +37,8 @@ export async function restoreOutcome(
   const path = await mkdtemp(join(tmpdir(), 'quorate-sim-'))
   try {
     const source = { bucket, lineage, until: offset, erasures: 'undo' } as const
-    await using restored = (await restoreStore(definition, source, {
-      path,
-      logger: silentLogger,
-    })) as unknown as StoreNode<Definition>
+    const to = { path, logger: linkedLogger(restoreRule) }
+    await using restored = (await restoreStore(definition, source, to)) as unknown as StoreNode<Definition>
     const engine = engineOf(definition)
     let model = engine.empty
     for (const records of side.changes())

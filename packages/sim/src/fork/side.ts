@@ -5,6 +5,8 @@ import type { readBatch } from '@quorate/store/testing'
 export interface KnownBatch {
   readonly header: ReturnType<typeof readBatch>
   readonly bytes: Uint8Array
+  /** The offset after it. */
+  readonly offset: Offset
   /** Looked up when the batch is applied: a seeded id has only 32 random bits, so a later batch may repeat it. */
   readonly previous?: KnownBatch | undefined
 }
@@ -49,6 +51,13 @@ export class Side {
       parts.push(header.records)
       if (!header.isContinued) yield Buffer.concat(parts)
     }
+  }
+
+  /** The offset after the last batch that both logs have. */
+  sharedOffset(other: Side): Offset {
+    const theirs = other.log
+    const shared = this.log.findLast(({ header }, index) => header.id === theirs[index]?.header.id)
+    return shared?.offset ?? 0
   }
 
   /** Whether a node has applied the batch at `position`. */

@@ -8,7 +8,7 @@ import { Archiver, engineOf, parseBaseName, type StoreNode } from '@quorate/stor
 import { ByteWriter } from '@quorate/store/testing'
 import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions } from '../cluster/application.ts'
-import type { State } from '../fork/restore-outcome.ts'
+import { linkedLogger, type State } from '../fork/restore-outcome.ts'
 import { bucketOf, SimulatedBucket } from '../machine/bucket.ts'
 import type { CommittedChange } from './committed-changes.ts'
 import { personalRowsOf } from './copies.ts'
@@ -136,7 +136,7 @@ export class Archives {
     try {
       await using restored = (await restoreStore(everyRecord, source, {
         path: root,
-        logger: silentLogger,
+        logger: linkedLogger(rule),
       })) as Store
       const changes = this.#changes.filter((change) => change.offset < offset)
       const folded = changes.reduce((state, { bytes }) => engine.fold(state, bytes, { now: 0 }), engine.empty)

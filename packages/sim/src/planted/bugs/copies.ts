@@ -17,4 +17,13 @@ export const copyBugs: readonly PlantedBug[] = [
     'if (chunks.rivals === undefined) return false',
     'chunks.rivals = undefined\nif (chunks.rivals === undefined) return false',
   ),
+  {
+    ...storeBug(
+      'copy: ignores the spans of its log',
+      'protocol/ancestry.ts',
+      'if (spans?.[0] === undefined) return undefined',
+      'if (spans?.[0] === undefined || id > 0) return undefined',
+    ),
+    application: 'shared-log',
+  },
 ]
