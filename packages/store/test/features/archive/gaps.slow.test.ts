@@ -15,7 +15,8 @@ const refusalAt = (offset: number) => ({ code: 'STORE_ARCHIVE_LINEAGES', details
 const objectsOf = (bucket: MemoryBucket) =>
   new ArchiveObjects({ bucket, clock: systemClock, signal: undefined })
 
-const withoutArchive = ({ archive: _, ...options }: Any) => options
+const withoutArchive = (options: object): Any =>
+  Object.fromEntries(Object.entries(options).filter(([name]) => name !== 'archive'))
 
 async function writeEach(store: Any, name: string, count: number) {
   for (let row = 0; row < count; row++) await write(store, `${name} ${row}`)
@@ -56,7 +57,7 @@ async function hiddenFork(t: Test, copied: number, optionsOfRun = () => ({})) {
       ...optionsOfRun(),
       path: `${root}/${name}`,
       ...more,
-    } as Any)
+    })
   const first = await open('store')
   await write(first, 'shared')
   const offset = await archived(first)
@@ -161,7 +162,7 @@ t.test('a status does not report the base of another log', async (t) => {
     await using copy = await openStore(people, {
       ...withoutArchive(options),
       path: `${root}/copy`,
-    } as Any)
+    })
     await writeEach(copy, 'copy', 2)
   }
   await using _ = await openStore(people, { ...options, archive, path: `${root}/copy` } as Any)
@@ -206,7 +207,7 @@ t.test('outages, snapshots, purges and moves of one log cause no refusal, warnin
   await keepPoint()
 
   await store.close()
-  store = await openStore(people, { ...withoutArchive(options), path: `${root}/store` } as Any)
+  store = await openStore(people, { ...withoutArchive(options), path: `${root}/store` })
   await store.execute.forget(...forgetting('ann'))
   await store.purge()
   await writeEach(store, 'unarchived', 2).then(() => store.snapshot())
@@ -262,8 +263,7 @@ t.test('a base whose spans reach back only to its gap links the earlier points t
 
 t.test('only a store with a lineage has spans, one for each term, and its backups have none', async (t) => {
   const { root, options, open } = archiving(t, {}, {})
-  const plain = (): Promise<Any> =>
-    openStore(people, { ...withoutArchive(options), path: `${root}/store` } as Any)
+  const plain = (): Promise<Any> => openStore(people, { ...withoutArchive(options), path: `${root}/store` })
   const counts = []
   for (const opening of [plain, open, plain, plain]) {
     await using store = await opening()
