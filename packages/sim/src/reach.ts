@@ -315,6 +315,7 @@ const forkReachNames = [
   'forkPointsRestored',
   'forkPointsRefused',
   'pointsBeforeForkRestored',
+  'forkGapsChecked',
 ] as const
 
 /** What can happen in a campaign, by what runs on its nodes. */

@@ -26,6 +26,9 @@ const partingMs = 60_000
 /** Milliseconds between two readings of a node's status. */
 const sampleMs = 1_000
 const shortRetainMs = 40_000
+/** A run with this backlog has an outage of the bucket after its first point, which leaves a gap. */
+const smallBacklogBytes = 10_000
+const outageMs = 10_000
 
 /** One faulty bucket, to which a store and its copy both archive. Each must restore its own log exactly, or refuse with the reason. */
 export class ForkedArchive {
@@ -35,6 +38,9 @@ export class ForkedArchive {
   readonly #bucket: SimulatedBucket
   readonly #retainMs: number
   readonly #baseIntervalMs: number
+  readonly #maxBacklogBytes: number
+  /** The last point that was reported before a gap. No chunks overlap there, so only the spans link it to what follows. */
+  #beforeGap: { readonly side: Side; readonly point: ReportedPoint } | undefined
   #copiedMs: number | undefined
   #divergedMs = Infinity
   #settledMs = Infinity
@@ -48,6 +54,7 @@ export class ForkedArchive {
     this.#bucket = new SimulatedBucket(random, () => time.nowMs)
     this.#retainMs = random.pick([shortRetainMs, 86_400_000])
     this.#baseIntervalMs = random.pick([15_000, 60_000])
+    this.#maxBacklogBytes = random.pick([smallBacklogBytes, 33_554_432])
   }
 
   /** Before that, the copy would begin an unrelated lineage, which both stores rightly report as a problem. */
@@ -60,6 +67,7 @@ export class ForkedArchive {
     const { time, random, report } = this.#options
     const wallTime = (): number => Math.floor(1_700_000_000_000 + time.nowMs)
     const warn = (fields: object, message?: string): void => {
+      if ('after' in fields) this.#onGap(side, archiver.status.lineage, fields.after as number)
       const isDamage = 'code' in fields && fields.code === 'STORE_ARCHIVE_DAMAGED'
       if (isDamage && !this.#hasLapsed(side) && !this.#isAbandoned(archiver.status.lineage))
         report(new Violation(restoreRule, `${side.name}: ${message}`))
@@ -84,8 +92,7 @@ export class ForkedArchive {
       // A copy with a short retention must not shorten that of the original.
       retainDays: (side === this.copy ? shortRetainMs : this.#retainMs) / 86_400_000,
       baseIntervalMs: this.#baseIntervalMs,
-      // An outage of the bucket overflows the small one, which leaves a gap.
-      maxBacklogBytes: random.pick([10_000, 33_554_432]),
+      maxBacklogBytes: this.#maxBacklogBytes,
       segmentBytes: 8_000,
     })
     const applied = archiver.applied.bind(archiver)
@@ -102,6 +109,8 @@ export class ForkedArchive {
     }
     const sample = (): void => {
       const { lineage, offset } = archiver.status
+      if (offset > 0 && this.original.points.size === 0 && this.#maxBacklogBytes === smallBacklogBytes)
+        this.#bucket.goAway(outageMs)
       if (lineage !== undefined && offset > 0)
         side.onReported({ lineage, offset, atMs: time.nowMs }, node().offset)
       own.setTimer(sampleMs, sample)
@@ -153,6 +162,16 @@ export class ForkedArchive {
     const early = [...side.points.values()].filter(({ atMs }) => atMs >= copiedMs).slice(0, 4)
     if (early.length > 0) await this.#restore(side, random.pick(early), true)
     await this.#restoreBeforeFork()
+    if (this.#beforeGap === undefined) return
+    await this.#restore(this.#beforeGap.side, this.#beforeGap.point, true)
+    reach.forkGapsChecked += 1
+  }
+
+  #onGap(side: Side, lineage: string | undefined, after: number): void {
+    const point = [...side.points.values()].findLast(
+      (each) => each.lineage === lineage && each.offset <= after,
+    )
+    if (point !== undefined) this.#beforeGap = { side, point }
   }
 
   /** The last point that was reported before the fork must restore with the lineage of either side. The short retention has deleted it by now. */

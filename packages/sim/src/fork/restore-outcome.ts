@@ -20,11 +20,17 @@ export interface Modelled {
 
 export const restoreRule = 'a store and its copy each restore their own log'
 
-/** The logger of a restore. Every simulated log has all its spans, so they link each point to what follows it. @throws Violation */
-export function linkedLogger(rule: Rule): Logger {
-  const warn = (fields: object, message?: string): void =>
-    check(!('code' in fields && fields.code === 'STORE_ARCHIVE_GAP'), rule, () => `${message}`)
-  return { ...silentLogger, warn }
+/** Watches the warnings of a restore. Every simulated log has all its spans, so they link each point to what follows it. */
+export function gapWarnings(rule: Rule): { readonly logger: Logger; readonly checkNone: () => void } {
+  let found: string | undefined
+  // A store ignores what its logger throws.
+  const warn = (fields: object, message?: string): void => {
+    if ('code' in fields && fields.code === 'STORE_ARCHIVE_GAP') found = message
+  }
+  return {
+    logger: { ...silentLogger, warn },
+    checkNone: () => check(found === undefined, rule, () => found!),
+  }
 }
 
 /** Restores `point` on the real disk. @returns the refusal, if any @throws Violation if the result is not the state of `side` */
@@ -37,8 +43,10 @@ export async function restoreOutcome(
   const path = await mkdtemp(join(tmpdir(), 'quorate-sim-'))
   try {
     const source = { bucket, lineage, until: offset, erasures: 'undo' } as const
-    const to = { path, logger: linkedLogger(restoreRule) }
+    const { logger, checkNone } = gapWarnings(restoreRule)
+    const to = { path, logger }
     await using restored = (await restoreStore(definition, source, to)) as unknown as StoreNode<Definition>
+    checkNone()
     const engine = engineOf(definition)
     let model = engine.empty
     for (const records of side.changes())

@@ -46,6 +46,11 @@ export class SimulatedBucket {
     this.#faultRate = random.pick([0.002, 0.02, 0.08])
   }
 
+  /** Refuses every request for that long, unless its faults end before. */
+  goAway(forMs: number): void {
+    this.#awayUntilMs = this.#nowMs() + forMs
+  }
+
   /** The bucket as one process reaches it. */
   on(clock: Clock): Bucket {
     const put: Bucket['put'] = (name, bytes) =>

@@ -8,7 +8,7 @@ import { Archiver, engineOf, parseBaseName, type StoreNode } from '@quorate/stor
 import { ByteWriter } from '@quorate/store/testing'
 import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions } from '../cluster/application.ts'
-import { linkedLogger, type State } from '../fork/restore-outcome.ts'
+import { gapWarnings, type State } from '../fork/restore-outcome.ts'
 import { bucketOf, SimulatedBucket } from '../machine/bucket.ts'
 import type { CommittedChange } from './committed-changes.ts'
 import { personalRowsOf } from './copies.ts'
@@ -133,11 +133,13 @@ export class Archives {
   async #restore(source: ArchiveSource, offset: Offset, end: Offset): Promise<void> {
     const root = await mkdtemp(join(tmpdir(), 'quorate-sim-'))
     const what = `a restore to offset ${offset}`
+    const { logger, checkNone } = gapWarnings(rule)
     try {
       await using restored = (await restoreStore(everyRecord, source, {
         path: root,
-        logger: linkedLogger(rule),
+        logger,
       })) as Store
+      checkNone()
       const changes = this.#changes.filter((change) => change.offset < offset)
       const folded = changes.reduce((state, { bytes }) => engine.fold(state, bytes, { now: 0 }), engine.empty)
       const model = migrated(folded)
