@@ -39,7 +39,7 @@ export class ForkedArchive {
   readonly #retainMs: number
   readonly #baseIntervalMs: number
   readonly #maxBacklogBytes: number
-  /** The last point that was reported before a gap. No chunks overlap there, so only the spans link it to what follows. */
+  /** The last point before the first gap. No chunks overlap there, so only the spans link it to what follows. */
   #beforeGap: { readonly side: Side; readonly point: ReportedPoint } | undefined
   #copiedMs: number | undefined
   #divergedMs = Infinity
@@ -171,7 +171,7 @@ export class ForkedArchive {
     const point = [...side.points.values()].findLast(
       (each) => each.lineage === lineage && each.offset <= after,
     )
-    if (point !== undefined) this.#beforeGap = { side, point }
+    if (point !== undefined) this.#beforeGap ??= { side, point }
   }
 
   /** The last point that was reported before the fork must restore with the lineage of either side. The short retention has deleted it by now. */
