@@ -43,13 +43,14 @@ for (const file of files) {
   // Without work in the event loop, Node.js would exit instead of emitting `beforeExit` again.
   await setImmediate()
   const before = globals()
-  const test = new Test({
+  const options: Test['options'] = {
     name: file,
     timeout: timeoutMs,
     // The name that tap chooses in the file's own process.
     testdir: resolve('.tap/fixtures', `${dirname(file)} ${basename(file)}`.replaceAll(/[^\w.-]+/g, '-')),
     cb: () => import(pathToFileURL(file).href),
-  })
+  }
+  const test = new Test(options)
   let linger: NodeJS.Timeout | undefined
   test.on('data', (text) => process.stdout.write(text))
   test.on('complete', () => {

@@ -3,9 +3,8 @@ import { threeVoters } from '../../support/client-site.ts'
 
 t.test('a client that only follows changes outlasts the replacement of all voters', async (t) => {
   const { clock, connect, nodes, open, stop, write } = await threeVoters(t)
-  const changes = connect(['n1'])
-    .client.changes({ tables: ['notes'] })
-    [Symbol.asyncIterator]()
+  const { client } = connect(['n1'])
+  const changes = client.changes({ tables: ['notes'] })[Symbol.asyncIterator]()
   await clock.settle(changes.next())
   for (const [old, id] of [
     [3, 4],
