@@ -19,8 +19,9 @@ export interface Lineage {
 const key = 'lineage'
 const maxAncestors = 32
 
-export function lineageOf({ carried }: State): Lineage | undefined {
-  return systemRowsOf(() => carried).get(key) as Lineage | undefined
+/** The states of a test's own engine have no system rows, and so no lineage. */
+export function lineageOf({ carried }: Partial<Pick<State, 'carried'>>): Lineage | undefined {
+  return carried && (systemRowsOf(() => carried).get(key) as Lineage | undefined)
 }
 
 /**
