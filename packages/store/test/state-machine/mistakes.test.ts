@@ -1,11 +1,10 @@
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, given, Refusal, refuse, table } from '../../src/index.ts'
+import { command, event, given, openStore, Refusal, refuse, table } from '../../src/index.ts'
 import type { Attempt, Complete, Definition, Execute, Image } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 import { Leader } from '../support/leader.ts'
-import { openStore } from '../support/patient.ts'
 
 const flags = table(
   1,
