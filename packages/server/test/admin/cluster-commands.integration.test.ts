@@ -1,5 +1,6 @@
 import { systemClock } from '@quorate/base'
 import { controller } from '@quorate/controller'
+import { connectStore, openStore } from '@quorate/store'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { unregisterBroker } from '../../src/admin/brokers.ts'
@@ -15,7 +16,6 @@ import {
   transferLeadership,
 } from '../../src/admin/quorum.ts'
 import { openCluster } from './cluster.ts'
-import { connectStore, openStore } from '../../../store/test/support/patient.ts'
 
 t.test('features change in the direction that was said, or say why not', async (t) => {
   await using cluster = await openCluster({ path: t.testdir() })

@@ -4,8 +4,7 @@ import { SharedLink, startProxy, until } from '@quorate/testkit'
 import { tcp } from '@quorate/transport-tcp'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { command, table } from '../../src/index.ts'
-import { openStore } from '../support/patient.ts'
+import { command, openStore, table } from '../../src/index.ts'
 
 const rows = table(1, { key: z.int(), value: z.string() }, { key: 'key' })
 const definition = { rows, set: command({ rows }, rows.fields, (tx, row) => tx.rows.set(row)) }
