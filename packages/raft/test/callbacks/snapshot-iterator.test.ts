@@ -89,15 +89,47 @@ t.test('the iterator is returned after a piece that is not bytes', async (t) => 
   t.equal(ended.calls.length, 1)
 })
 
-t.test('close returns the iterator, and waits neither for that nor for a piece', async (t) => {
-  const { snapshot, ended } = endless(hang, hang)
+t.test('close waits neither for a piece nor for return, which follows that piece', async (t) => {
+  const read = Promise.withResolvers<void>()
+  const { snapshot, ended } = endless(() => read.promise.then(piece), hang)
   const { clock, open } = oneVoter(t)
   const node = await open({ snapshot })
   const abandoned = t.rejects(node.raft.snapshot(), { code: 'RAFT_CLOSED' })
   await clock.advance(100)
   await node.close()
   await abandoned
+  t.equal(ended.calls.length, 0, 'a cursor may allow only one operation at a time')
+  read.resolve()
+  await clock.advance(0)
   t.equal(ended.calls.length, 1)
+})
+
+t.test('a failure to create the file does not wait for the first piece', async (t) => {
+  const { snapshot } = endless(hang)
+  const node = await oneVoter(t).open({ snapshot }, { snapshots: await snapshotsWith(t, reject) })
+  await t.rejects(node.snapshot(), failure)
+})
+
+t.test('an iterator whose next has rejected is not returned', async (t) => {
+  const { snapshot, ended } = endless(reject)
+  await t.rejects((await oneVoter(t).open({ snapshot })).snapshot(), failure)
+  t.strictSame(ended.calls, [])
+})
+
+t.test('a failure of snapshotMade is not reported as a missing snapshot', async (t) => {
+  const write = record()
+  const options = { snapshotIntervalBytes: 1, logger: loggerOf(write) }
+  const node = await oneVoter(t).open({ snapshot: () => [], snapshotMade: fail }, options)
+  t.equal(node.raft.status().snapshotFailure, undefined)
+  t.match(reported(write), [/^the snapshot was made, but/])
+})
+
+t.test('the status has the message of a thrown object that is not an error', async (t) => {
+  const snapshot = () => {
+    throw { code: 'BUSY', message: 'the database is busy' }
+  }
+  const node = await oneVoter(t).open({ snapshot }, { snapshotIntervalBytes: 1 })
+  t.equal(node.raft.status().snapshotFailure, 'the database is busy')
 })
 
 t.test('an iterator that has finished is not returned', async (t) => {

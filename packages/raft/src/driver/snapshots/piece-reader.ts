@@ -12,7 +12,10 @@ export class PieceReader {
   readonly #iterator: Iterator<unknown> | AsyncIterator<unknown>
   readonly #isAsync: boolean
   #first: Promise<Uint8Array | undefined> | undefined
+  /** The result of the last call of an async iterator's `next`, until it settles. */
+  #reading: Promise<IteratorResult<unknown>> | undefined
   #isFinished = false
+  #isReleased = false
 
   /**
    * @throws what `snapshot` throws; RAFT_STATE_MACHINE_INVALID if it returns anything but an iterable: `undefined` would count as
@@ -44,17 +47,36 @@ export class PieceReader {
     return first ?? this.#read()
   }
 
+  /** Whether an async iterator has yet to deliver a piece, which may never come. */
+  get isReading(): boolean {
+    return this.#reading !== undefined
+  }
+
   /** Lets an unfinished iterator release what it holds. @throws what its `return` throws */
   async release(): Promise<void> {
+    this.#isReleased = true
+    // Only a generator queues its calls. The failure of an abandoned read does not matter.
+    if (this.#reading !== undefined) await this.#reading.catch(() => undefined)
     if (this.#isFinished) return
     this.#isFinished = true
     await this.#iterator.return?.()
   }
 
   async #read(): Promise<Uint8Array | undefined> {
-    if (this.#isFinished) return undefined
-    const result = this.#iterator.next()
-    const step = this.#isAsync ? await result : (result as IteratorResult<unknown>)
+    if (this.#isFinished || this.#isReleased) return undefined
+    let step: IteratorResult<unknown>
+    try {
+      const result = this.#iterator.next()
+      step = this.#isAsync
+        ? await (this.#reading = Promise.resolve(result))
+        : (result as IteratorResult<unknown>)
+    } catch (error) {
+      // As in `for await`, an async iterator that has failed is not returned.
+      this.#isFinished = this.#isAsync
+      throw error
+    } finally {
+      this.#reading = undefined
+    }
     if (step.done === true) {
       this.#isFinished = true
       return undefined
@@ -73,7 +95,7 @@ function isPieces(value: unknown): value is Iterable<unknown> | AsyncIterable<un
 }
 
 function typeOf(value: unknown): string {
-  return value?.constructor.name ?? String(value)
+  return value?.constructor?.name ?? (typeof value === 'object' && value !== null ? 'Object' : String(value))
 }
 
 function invalid(expected: string): RaftError {

@@ -1,7 +1,6 @@
 import {
   assertInvariant,
   type Cancel,
-  isInstance,
   type Offset,
   raceSignal,
   type SnapshotInfo,
@@ -124,8 +123,13 @@ export class SnapshotKeeper {
       // `load` may take away what the iterator reads, and the leader's snapshot is newer anyway.
       if (delivery.replaced !== replaced)
         return options.logger.info({ err, ...position }, "the leader's snapshot has overtaken this node's")
-      this.#failure = messageOf(err)
-      const message = `no snapshot was made, so the log grows: ${this.#failure}`
+      // The steps after the file is complete can fail too.
+      const isMade = this.#existing(position) !== undefined
+      if (!isMade) this.#failure = messageOf(err)
+      const what = isMade
+        ? 'the snapshot was made, but a later step failed'
+        : 'no snapshot was made, so the log grows'
+      const message = `${what}: ${messageOf(err)}`
       options.logger.error({ code: 'SNAPSHOT_FAILED', err, ...position }, message)
     })
   }
@@ -204,12 +208,13 @@ export class SnapshotKeeper {
       if (earlier !== undefined) await earlier.catch(() => undefined)
       return await this.#write(position, header, pieces)
     } catch (error) {
+      const { isReading } = pieces
       const released = pieces.release().catch((err: unknown) => {
         const message = `cannot close the iterator of an abandoned snapshot: ${messageOf(err)}`
         logger.error({ code: 'SNAPSHOT_FAILED', err, ...position }, message)
       })
-      // The next snapshot may need what this one holds. `close` does not wait, because `return` queues behind a pending `next`.
-      await raceSignal(released, this.#stopped.signal).catch(() => undefined)
+      // The next snapshot may need what this one holds. Neither `close` nor this error waits for a piece.
+      if (!isReading) await raceSignal(released, this.#stopped.signal).catch(() => undefined)
       throw error
     }
   }
@@ -274,7 +279,8 @@ export class SnapshotKeeper {
 
 /** A process warning has no fields, so its message must have the cause. */
 function messageOf(error: unknown): string {
-  return isInstance(error, Error) ? error.message : String(error)
+  const { message } = Object(error) as { readonly message?: unknown }
+  return typeof message === 'string' ? message : String(error)
 }
 
 /** Raft's own data for a snapshot or a checkpoint of the applied state, which ends at `offset`. */
