@@ -1,8 +1,15 @@
 // Own process: it changes the working directory.
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { backupStore, exportBackup, openStore, restoreStore, verifyBackup } from '../../src/index.ts'
+import {
+  backupStore,
+  createStore,
+  exportBackup,
+  openStore,
+  restoreStore,
+  verifyBackup,
+} from '../../src/index.ts'
 import { people } from '../support/people.ts'
 
 t.test('the relative path of a backup stays where it was at the call', async (t) => {
@@ -25,4 +32,18 @@ t.test('the relative path of a backup stays where it was at the call', async (t)
   } finally {
     process.chdir(before)
   }
+})
+
+t.test('the file system decides what the path of a backup means', async (t) => {
+  const root = t.testdir({ releases: { 7: {} }, current: t.fixture('symlink', 'releases/7') })
+  await using store = await openStore(people, { path: join(root, 'store') })
+  await store.execute.describe({ user: 'ann', text: 'hello' })
+  await backupStore(store, `${root}/current/../backup`)
+  await verifyBackup(`${root}/current/../backup`)
+  t.ok(existsSync(join(root, 'releases', 'backup')))
+  await t.rejects(backupStore(store, `${root}/missing/`), { code: 'STORE_BACKUP_IO' })
+})
+
+t.test('createStore without a path rejects', async (t) => {
+  await t.rejects(createStore({ id: 1 } as never), TypeError)
 })

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { isAbsolute, sep } from 'node:path'
 import { type Clock, systemClock } from '@quorate/base'
 import { fileSources, type TlsCredentials } from './credentials.ts'
 import { pemFault } from './pem.ts'
@@ -30,10 +30,13 @@ export function tlsFiles(
   { passphrase, ...files }: TlsFiles,
   clock: Clock = systemClock,
 ): () => TlsCredentials {
-  // The working directory may change before a reload.
+  // The working directory may change before a reload. `path.resolve` would change the meaning of `..` after a link.
   const paths = Object.entries(files)
     .filter((entry): entry is [string, string] => entry[1] !== undefined)
-    .map(([name, path]) => [name, typeof path === 'string' ? resolve(path) : path] as const)
+    .map(
+      ([name, path]) =>
+        [name, typeof path === 'string' && !isAbsolute(path) ? process.cwd() + sep + path : path] as const,
+    )
   const read = (): TlsCredentials => ({
     ...Object.fromEntries(paths.map(([name, path]) => [name, readPem(name, path, passphrase)])),
     ...(passphrase !== undefined && { passphrase }),

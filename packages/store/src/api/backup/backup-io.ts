@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs'
 import { open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises'
-import { dirname, resolve } from 'node:path'
+import { dirname, isAbsolute, sep } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { afterOthers, isInstance, randomId, systemRandom } from '@quorate/base'
 import { syncDirectory } from '@quorate/base/durable-file'
@@ -17,7 +17,9 @@ export type BackupDestination = string | NodeJS.WritableStream | WritableStream<
 
 /** A path as an absolute one, because the working directory may change during a call. Anything else is passed on. */
 export function resolved<Place>(place: Place): Place {
-  return isPath(place) ? (resolve(place as string) as Place) : place
+  // `path.resolve` would change the meaning of `..` after a link, and of a final separator.
+  const isRelative = isPath(place) && !isAbsolute(place as string)
+  return isRelative ? ((process.cwd() + sep + (place as string)) as Place) : place
 }
 
 /** The bytes of `from`. @throws STORE_BACKUP_IO for a file; a stream's own error; the signal's reason */
@@ -46,7 +48,7 @@ export async function writeDestination(
     throw new TypeError('a backup is written to the path of a file or to a stream')
   const end = to !== process.stdout && to !== process.stderr
   try {
-    if (typeof to === 'string') await replaceFile(resolve(to), paced(pieces, signal))
+    if (typeof to === 'string') await replaceFile(resolved(to), paced(pieces, signal))
     else
       await pipeline(paced(pieces, signal), to as NodeJS.WritableStream, { end, ...(signal && { signal }) })
   } catch (error) {

@@ -23,11 +23,11 @@ export interface CreateOptions {
  * @returns its identity, once it is on disk. An existing directory of this node is left unchanged
  * @throws STORE_DIRECTORY_INVALID (it is another node's, or holds data in another layout), what `createLog` throws
  */
-export function createStore(options: CreateOptions): Promise<Identity> {
+export async function createStore(options: CreateOptions): Promise<Identity> {
   const { path, id, start = 'bootstrap', random = systemRandom } = options
   const { directoryId = randomId(random) } = options
   if (!/^.{1,64}$/s.test(directoryId))
-    return Promise.reject(new TypeError('createStore: `directoryId` must have 1 to 64 characters'))
+    throw new TypeError('createStore: `directoryId` must have 1 to 64 characters')
   return openIdentity(resolve(path), { nodeId: id, directoryId, joins: start === 'join' })
 }
 
@@ -35,6 +35,6 @@ export function createStore(options: CreateOptions): Promise<Identity> {
  * Reads the identity of a store's directory; `undefined` if there is no store. @throws STORE_DIRECTORY_INVALID if it is
  * damaged
  */
-export function identifyStore(path: string): Promise<Identity | undefined> {
+export async function identifyStore(path: string): Promise<Identity | undefined> {
   return readIdentity(layoutOf(resolve(path)).identity)
 }
