@@ -5,9 +5,11 @@ import { runScenario, type ScenarioReport } from '../../src/scenario/scenario.ts
 /** With this seed, a node gets a snapshot from before a purge. It must not call its history incomplete. */
 const snapshotBeforePurge = 497_583_616
 /** Few seeds keep a base from before their migration: it takes a long retention and no purge. */
-const restoreBeforeMigration = 1_009
+const restoreBeforeMigration = 1_048
+/** Its consumer takes events in batches. */
+const withBatches = 1_008
 const runs: ScenarioReport[] = []
-for (const seed of [5, 9, restoreBeforeMigration, snapshotBeforePurge])
+for (const seed of [5, 9, withBatches, restoreBeforeMigration, snapshotBeforePurge])
   runs.push(await runScenario(seed, applications.stores))
 
 t.test('stores lose and repeat nothing under node faults and upgrades', async (t) => {
