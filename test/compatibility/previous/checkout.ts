@@ -1,6 +1,6 @@
 /** Turns the files of a release into a checkout whose tests run on the code of another. */
 import { existsSync, globSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative, sep } from 'node:path'
+import { basename, dirname, join, relative, sep } from 'node:path'
 import { run } from '../../../release/run.ts'
 import { projectsOf } from './modules.ts'
 import { publicFiles } from './public-api.ts'
@@ -34,8 +34,11 @@ export function replaceSources(root: string, head: string, { api }: Selection): 
     return current.get(entry)!
   }
   function textOf(file: string): string {
-    const from = (entry: string): string =>
-      `from '${relative(dirname(file), fileOf(entry)).replaceAll(sep, '/')}'`
+    const pathOf = (entry: string): string => relative(dirname(file), fileOf(entry)).replaceAll(sep, '/')
+    const from = (entry: string): string => `from '${pathOf(entry)}'`
+    // A bundler drops the re-export of a program, because its package declares no side effects.
+    if (api.entries.has(file) && basename(file) === 'bin.ts')
+      return `await import('${pathOf(api.entries.get(file)!)}')\nexport {}\n`
     // Not a link, whose relative imports the compiler would resolve here.
     if (api.entries.has(file)) return `export * ${from(api.entries.get(file)!)}\n`
     const lines = Array.from(api.publicNamesOf(file), ([name, exported]) =>
