@@ -95,8 +95,9 @@ export class CoreLoop {
   }
 
   /** Stops the node after a failure, and reports the cause. */
-  fail(error: Error): void {
+  fail(reason: Error | undefined): void {
     if (this.hasStopped) return
+    const error = reason ?? new RaftError('RAFT_STATE_MACHINE_INVALID', 'a callback failed without a reason')
     this.#stop('failed')
     const what = error instanceof InvariantError ? 'broken invariant' : 'failure'
     this.#options.options.logger.error({ err: error }, `node stops after a ${what}: ${error.message}`)

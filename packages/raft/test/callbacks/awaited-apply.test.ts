@@ -196,3 +196,9 @@ t.test('apply may also return nothing', async (t) => {
 t.test('without the flag, the error for a promise names it', async (t) => {
   t.match(await (await oneVoter(t).open({ apply: hang })).failed(), { message: /`awaitsApply: true`/ })
 })
+
+t.test('a rejection without a reason stops the node with an error', async (t) => {
+  const rejects = () => Promise.reject(undefined as never)
+  for (const methods of [{ awaitsApply: true, apply: rejects }, { ready: rejects }])
+    t.has(await (await oneVoter(t).open(methods)).failed(), { code: 'RAFT_STATE_MACHINE_INVALID' })
+})
