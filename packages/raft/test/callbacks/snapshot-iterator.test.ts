@@ -1,4 +1,5 @@
 import type { Batch } from '@quorate/base'
+import { overlapsSnapshots } from '@quorate/base/internal'
 import { openMemorySnapshots } from '@quorate/log/memory'
 import t, { type Test } from 'tap'
 import {
@@ -183,4 +184,49 @@ t.test('no snapshot begins during load, by time or on request', async (t) => {
   loaded.resolve()
   t.has(await clock.settle(requested), { endOffset })
   t.strictSame(reported(write), [], 'a snapshot that fails beside load is no fault')
+})
+
+for (const ending of ['ends', 'fails'])
+  t.test(`a snapshot at a boundary begins when the previous iterator ${ending}`, async (t) => {
+    const texts: string[] = []
+    const steps: string[] = []
+    const read = Promise.withResolvers<void>()
+    const methods = {
+      apply: (batches: Batch[]) => void texts.push(...textsOf(batches)),
+      async *snapshot() {
+        const state = texts.join('')
+        steps.push(`begin ${state}`)
+        await read.promise
+        yield Buffer.from(state)
+        steps.push(`end ${state}`)
+        if (ending === 'fails' && state === 'a') fail()
+      },
+    }
+    const boundaries = { isBoundary: (batch: Batch) => textsOf([batch])[0] !== 'c', pending: () => undefined }
+    const { clock, open } = oneVoter(t)
+    const node = await open(methods, { boundaries, logger: loggerOf(record()) })
+    await node.write('a')
+    await node.write('b')
+    const end = node.raft.nextOffset
+    const compacted = node.raft.compactThrough(end - 1)
+    const later = node.raft.submit(Buffer.from('c'))
+    await clock.advance(100)
+    read.resolve()
+    await clock.advance(100)
+    t.has(await later, { status: 'committed' })
+    t.equal(await compacted, end)
+    t.strictSame(steps.slice(0, 4), ['begin a', 'end a', 'begin ab', 'end ab'])
+  })
+
+t.test("no write waits at a boundary for an array, or for a store's iterator", async (t) => {
+  for (const isStore of [false, true]) {
+    const created = Promise.withResolvers<void>()
+    const snapshots = await snapshotsWith(t, () => created.promise)
+    const boundaries = { isBoundary: () => true, pending: () => undefined, [overlapsSnapshots]: isStore }
+    const snapshot = record(() => (isStore ? [Buffer.of(1)].values() : [Buffer.of(1)]))
+    const node = await oneVoter(t).open({ snapshot }, { boundaries, snapshots })
+    for (const text of 'abc') await node.write(text)
+    t.equal(snapshot.calls.length, 3)
+    created.resolve()
+  }
 })

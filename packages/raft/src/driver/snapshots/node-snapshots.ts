@@ -101,7 +101,7 @@ export class NodeSnapshots {
 
   /** The state machine applied this many bytes of the log. */
   applied(bytes: number, isAtBoundary: boolean): void {
-    if (isAtBoundary) this.#parts?.keeper.makeAtOnce()
+    if (isAtBoundary) this.#parts?.keeper.makeAtBoundary()
     this.#parts?.keeper.applied(bytes)
   }
 

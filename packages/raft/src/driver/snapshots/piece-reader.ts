@@ -11,6 +11,7 @@ import type { StateMachine } from '../../ports.ts'
 export class PieceReader {
   readonly #iterator: Iterator<unknown> | AsyncIterator<unknown>
   readonly #isAsync: boolean
+  readonly #isArray: boolean
   #first: Promise<Uint8Array | undefined> | undefined
   /** The result of the last call of an async iterator's `next`, until it settles. */
   #reading: Promise<IteratorResult<unknown>> | undefined
@@ -28,6 +29,7 @@ export class PieceReader {
       if (isInstance(pieces, Promise)) pieces.catch(() => undefined)
       throw invalid(`an iterable of pieces of bytes, not ${typeOf(pieces)}`)
     }
+    this.#isArray = Array.isArray(pieces)
     this.#isAsync = Symbol.asyncIterator in pieces
     this.#iterator =
       Symbol.asyncIterator in pieces ? pieces[Symbol.asyncIterator]() : pieces[Symbol.iterator]()
@@ -45,6 +47,11 @@ export class PieceReader {
     const first = this.#first
     this.#first = undefined
     return first ?? this.#read()
+  }
+
+  /** Whether the remaining pieces come from code of the state machine. */
+  get isIterating(): boolean {
+    return !this.#isArray && !this.#isFinished
   }
 
   /** Whether an async iterator has yet to deliver a piece, which may never come. */

@@ -6,6 +6,7 @@ import {
   type SnapshotInfo,
   type Snapshots,
 } from '@quorate/base'
+import { overlapsSnapshots } from '@quorate/base/internal'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { CoreLoop } from '../core-loop.ts'
@@ -46,6 +47,10 @@ export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions
   #bytesSince = 0
   #making: Promise<SnapshotInfo> | undefined
+  /** The pieces of `#making`. */
+  #pieces: PieceReader | undefined
+  /** Holds the state machine at a boundary until `#making` has ended. */
+  #boundary: PromiseWithResolvers<void> | undefined
   /** The interval has elapsed during an awaited `apply`. */
   #isDue = false
   /** The result of the calls of `make` that wait for an awaited `apply`. */
@@ -113,8 +118,20 @@ export class SnapshotKeeper {
     return this.#existing(position) ?? this.#begin(position)
   }
 
-  /** Takes a snapshot of exactly the applied state. It is written after the one in progress. */
-  makeAtOnce(): void {
+  /**
+   * Takes a snapshot of exactly the applied state. Two iterators may share a buffer or a cursor, and one that starts later would
+   * capture later batches. So while an earlier iterator is unfinished, the state stays as it is.
+   */
+  makeAtBoundary(): void {
+    const { delivery, options } = this.#options
+    const mayOverlap = Reflect.get(options.boundaries!, overlapsSnapshots) === true
+    if (mayOverlap || this.#pieces?.isIterating !== true) return this.#makeAtOnce()
+    this.#boundary = Promise.withResolvers()
+    delivery.holdUntil(this.#boundary.promise)
+  }
+
+  /** The snapshot is written after the one in progress. */
+  #makeAtOnce(): void {
     const { delivery, options } = this.#options
     const { position, replaced } = delivery
     if (this.#isStopped || delivery.isReplacing || this.#existing(position) !== undefined) return
@@ -183,7 +200,7 @@ export class SnapshotKeeper {
       // The caller may be a timer, where an exception would end the process.
       return loop.fail(error as Error)
     }
-    this.makeAtOnce()
+    this.#makeAtOnce()
   }
 
   #existing({ offset, epoch }: Position): SnapshotInfo | undefined {
@@ -195,7 +212,12 @@ export class SnapshotKeeper {
     const making = this.#take(position, this.#making)
     this.#making = making
     return making.finally(() => {
-      if (this.#making === making) this.#making = undefined
+      if (this.#making !== making) return
+      const boundary = this.#boundary
+      this.#making = this.#pieces = this.#boundary = undefined
+      // In this step, so that the callers who wait for `#making` wait for the boundary too.
+      if (boundary !== undefined) this.#makeAtOnce()
+      boundary?.resolve()
     })
   }
 
@@ -203,7 +225,7 @@ export class SnapshotKeeper {
     const { stateMachine, logger } = this.#options.options
     // Captured before the first await, so that the state matches the position.
     const header = encodePreamble(preambleAt(this.#options, position.offset))
-    const pieces = new PieceReader(stateMachine)
+    const pieces = (this.#pieces = new PieceReader(stateMachine))
     try {
       if (earlier !== undefined) await earlier.catch(() => undefined)
       return await this.#write(position, header, pieces)

@@ -74,6 +74,7 @@ export class Delivery {
   #isBusy = false
   /** The state machine applies backpressure. */
   #isPaused = false
+  #isHeld = false
   /** `ready` has returned `undefined`. Until then it may be `async`, and would never do so. */
   #isReadySynchronous = false
   #promisesInARow = 0
@@ -137,7 +138,7 @@ export class Delivery {
     this.#run()
     this.#noteLag()
     // A state machine that Raft waits for may take any time. Any other is about to read the pending batches.
-    const isWaiting = this.isReplacing || this.#isPaused || this.#pending !== undefined
+    const isWaiting = this.isReplacing || this.#isPaused || this.#isHeld || this.#pending !== undefined
     this.#options.storage.evict(isWaiting ? Infinity : this.appliedOffset)
   }
 
@@ -172,6 +173,17 @@ export class Delivery {
     return replaced
   }
 
+  /** Delivers no batch until `released` resolves. */
+  holdUntil(released: Promise<void>): void {
+    this.#isHeld = true
+    released
+      .then(() => {
+        this.#isHeld = false
+        this.#run()
+      })
+      .catch((error: unknown) => this.#options.loop.fail(error as Error))
+  }
+
   /** Resolves once everything before `offset` is applied. Rejects with the signal's reason, or when delivery stops. */
   async applied(offset: Offset, signal: AbortSignal | undefined): Promise<void> {
     signal?.throwIfAborted()
@@ -198,7 +210,7 @@ export class Delivery {
     const startMs = sliceStartMs ?? clock.now()
     while (!this.#isStopped && !this.isReplacing) {
       this.#tellLeadership()
-      if (this.appliedOffset >= this.#committedOffset) break
+      if (this.#isHeld || this.appliedOffset >= this.#committedOffset) break
       if (clock.now() - startMs >= sliceMs) return this.#resumeAfter(afterOthers())
       const pause = this.#nextPause()
       this.#isPaused = pause !== undefined

@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { type Batch, silentLogger, systemClock } from '@quorate/base'
+import { overlapsSnapshots } from '@quorate/base/internal'
 import {
   type AttachmentHandler,
   type Leadership as RaftLeadership,
@@ -141,10 +142,12 @@ export class RaftOrdering implements Ordering {
       return required === undefined ? configured : Math.min(required, configured ?? required)
     }
     const shouldLead = (): boolean => scrubber?.isDamaged !== true && follower.shouldLead?.() !== false
-    const raft = open(stateMachine, retainFrom, shouldLead, {
-      isBoundary: ({ payload }) => beginsPurge(payload),
-      pending: () => follower.pendingPurge?.(),
-    })
+    const boundaries = {
+      isBoundary: ({ payload }: Batch): boolean => beginsPurge(payload),
+      pending: (): Position | undefined => follower.pendingPurge?.(),
+      [overlapsSnapshots]: true,
+    }
+    const raft = open(stateMachine, retainFrom, shouldLead, boundaries)
     this.#raft = raft
     this.#follower = follower
     // A start that resumes a checkpoint reads neither the snapshot nor the log after it.
