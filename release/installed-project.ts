@@ -19,14 +19,17 @@ export interface InstalledProject {
   readonly root: string
 }
 
-/** The README's store example, with the project's spelling of imports. */
-export function readmeExample({ root, scope }: InstalledProject): string {
-  const example = examplesOf(readFileSync(join(root, 'README.md'), 'utf8')).find((one) =>
-    one.includes('openStore'),
-  )
+/** The first store example of a page, with the project's spelling of imports. */
+function storeExample({ root, scope }: InstalledProject, page: string): string {
+  const example = examplesOf(readFileSync(join(root, page), 'utf8')).find((one) => one.includes('openStore'))
   if (example?.includes("from 'quorate/store'") !== true)
-    throw new Error("the README has no example that imports 'quorate/store'")
+    throw new Error(`${page} has no example that imports 'quorate/store'`)
   return example.replaceAll("from 'quorate/", `from '${scope}/`)
+}
+
+/** The README's store example. */
+export function readmeExample(project: InstalledProject): string {
+  return storeExample(project, 'README.md')
 }
 
 /** Type-checks the README's store example, and runs it both compiled and as printed. */
@@ -51,11 +54,14 @@ export function documentedExternals({ root }: InstalledProject): string[] {
   return [...new Set(readFileSync(join(root, 'docs', 'install.md'), 'utf8').match(/(?<=--external:)\S+/g))]
 }
 
-/** Bundles the README's example in both module formats, and runs it. A bundled store must still know its release. */
+/**
+ * Bundles an example in both module formats, and runs it. Unlike the README's, it also uses the event index.
+ * A bundled store must still know its release.
+ */
 export function checkBundles(project: InstalledProject): void {
   const external = documentedExternals(project)
   // CommonJS has no top-level await.
-  const contents = readmeExample(project)
+  const contents = storeExample(project, 'docs/event-sourcing.md')
     .replace('await store.close()', "console.log('release', (await store.status()).release)\n$&")
     .replace(/^const store = await[^]*/m, (body) => `void (async () => {\n${body}})()`)
   for (const [format, outfile] of [
