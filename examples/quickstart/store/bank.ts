@@ -21,6 +21,7 @@ export interface BankNode {
 export async function runNode(node: BankNode): Promise<void> {
   const store = await openStore(bank, {
     ...node,
+    clusterId: 'bank',
     waitForPeers: true,
     history: 'permanent',
     shed: true,

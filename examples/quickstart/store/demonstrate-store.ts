@@ -35,7 +35,7 @@ export async function demonstrateStore(
     await started.ready
   }
 
-  const client = connectStore(bank, { peers, commandTimeoutMs: stepTimeoutMs })
+  const client = connectStore(bank, { peers, clusterId: 'bank', commandTimeoutMs: stepTimeoutMs })
   const leaderId = async (): Promise<number> => {
     const leader = (await client.members.list()).find(({ isLeader }) => isLeader)
     if (leader === undefined) throw new Error('no node of the store is listed as the leader')

@@ -27,7 +27,7 @@ async function open(id: keyof typeof peers) {
   const transport = await openNatsTransport({ servers, name: peers[id] })
   const store = await openStore(
     { greetings, greet },
-    { path: join(directory, `${id}`), id, peers, transport },
+    { path: join(directory, `${id}`), id, peers, clusterId: 'nats', transport },
   )
   return { store, transport }
 }

@@ -19,7 +19,11 @@ const workers = Object.keys(peers).map((id) => {
 
 await Promise.all(workers.map((worker) => once(worker, 'message')))
 
-const store = connectStore(definition, { peers, transport: workerTransport(switchboard.plug()) })
+const store = connectStore(definition, {
+  peers,
+  clusterId: 'greetings',
+  transport: workerTransport(switchboard.plug()),
+})
 console.log(await store.execute.greet({ name: 'you', text: 'hello from a thread' }))
 await store.close()
 

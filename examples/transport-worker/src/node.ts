@@ -6,7 +6,13 @@ import { definition, peers } from './definition.ts'
 import { workerTransport } from './worker-transport.ts'
 
 const { id, path, line } = workerData as { id: number; path: string; line: MessagePort }
-const store = await openStore(definition, { id, path, peers, transport: workerTransport(line) })
+const store = await openStore(definition, {
+  id,
+  path,
+  peers,
+  clusterId: 'greetings',
+  transport: workerTransport(line),
+})
 parentPort?.postMessage('open', [])
 if (parentPort !== null) await once(parentPort, 'message')
 await store.close()
