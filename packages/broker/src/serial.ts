@@ -1,3 +1,5 @@
+import { afterOthers } from '@quorate/base'
+
 /** Runs tasks one at a time, in the order of the calls. */
 export class Serial {
   #last: Promise<unknown> | undefined
@@ -22,17 +24,43 @@ export class Serial {
   }
 }
 
+/** Tasks that need no I/O would otherwise all run in one turn of the event loop. */
+const tasksInTurn = 1_000
+
 /** Runs `task` for each item, `atOnce` at a time. It tries every item, and then throws the first error. */
 export async function forEach<Item>(
   items: Iterable<Item>,
   atOnce: number,
   task: (item: Item) => Promise<unknown>,
 ): Promise<void> {
-  const rest = [...items].values()
+  const all = [...items]
+  const rest = all.values()
   const errors: unknown[] = []
+  let begun = 0
+  let pause: Promise<void> | undefined
   const work = async (): Promise<void> => {
-    for (const item of rest) await task(item).catch((error: unknown) => errors.push(error))
+    for (const item of rest) {
+      if (++begun % tasksInTurn === 0) pause = afterOthers()
+      if (pause !== undefined) await pause
+      await task(item).catch((error: unknown) => errors.push(error))
+    }
   }
-  await Promise.all(Array.from({ length: atOnce }, work))
+  await Promise.all(Array.from({ length: Math.min(atOnce, all.length) }, work))
   if (errors.length > 0) throw errors[0]
+}
+
+/** Calls `visit` for each item, and lets the event loop turn in between. Unlike `inTurns`, it needs no clock and cannot be aborted. */
+export async function visitAll<Item>(
+  items: Iterable<Item>,
+  visit: (item: Item) => void,
+  weightOf?: (item: Item) => number,
+): Promise<void> {
+  let visited = 0
+  for (const item of items) {
+    visit(item)
+    visited += weightOf?.(item) ?? 1
+    if (visited < tasksInTurn) continue
+    visited = 0
+    await afterOthers()
+  }
 }

@@ -50,6 +50,11 @@ export class TailCache {
       this.#bytes -= write.bytes
       evicted.set(write.tail, write.lastOffset)
     }
-    for (const [tail, lastOffset] of evicted) tail.splice(0, batchIndex(tail, lastOffset) + 1)
+    for (const [tail, lastOffset] of evicted) {
+      const count = batchIndex(tail, lastOffset) + 1
+      // Unlike `splice`, this frees the capacity of an idle log's array.
+      if (count >= tail.length) tail.length = 0
+      else tail.splice(0, count)
+    }
   }
 }

@@ -30,6 +30,7 @@ export function onSlowDisk(path: string, syncMs: number, tuning: Partial<Tuning>
       }
     },
     list: (name) => real(systemDisk.list(name)),
+    size: (name) => real(systemDisk.size(name)),
     makeDirectory: (name, how) => real(systemDisk.makeDirectory(name, how)),
     syncDirectory: async () => undefined,
     rename: (from, to) => real(systemDisk.rename(from, to)),

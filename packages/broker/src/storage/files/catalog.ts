@@ -1,45 +1,30 @@
 import { join } from 'node:path'
-import { LogError } from '@quorate/log'
-import { unpooled } from '../batch-list.ts'
-import { Serial } from '../../serial.ts'
-import { byteLengthOf, type Disk, readFile, writeFile } from './disk.ts'
-import { ifMissing } from './disk-errors.ts'
-import { encodeFrame, frameBody, frameHeaderBytes, unpack } from './frames.ts'
+import { Serial, visitAll } from '../../serial.ts'
+import {
+  appendTo,
+  type Frame,
+  type FrameText,
+  parseCopy,
+  reopen,
+  replace,
+  type Summary,
+  textOf,
+  version,
+} from './catalog-file.ts'
+import { type Disk, readFile } from './disk.ts'
 import { Entry } from './layout.ts'
 import { type LogRecord, type LogState, stateOf } from './log-state.ts'
 import type { Tuning } from './tuning.ts'
 
-/** The version of the whole storage. Version 1 is a log set in LevelDB. */
-const version = 2
-
-/** What the catalog knows of the storage as a whole. */
-export interface Summary {
-  /** Starts every group of the journal. It is random, so that no record can imitate a group. */
-  readonly marker: Uint8Array
-  /** The journal is replayed from this sequence number. */
-  readonly firstSequence: number
-  readonly nextLogId: number
+/** The latest state of one log. Its checkpoint is usually the one that the open log has, and so costs no memory. */
+interface Listing {
+  readonly id: number
+  readonly text: FrameText
+  readonly checkpoint: Uint8Array | undefined
 }
 
-type Frame =
-  | readonly ['version', number]
-  | readonly ['log', LogRecord]
-  | readonly ['checkpoint', id: number, Uint8Array | null]
-  | readonly ['deleted', id: number]
-  | readonly ['commit', number, Summary]
-  | readonly ['closed']
-
-/** One copy of the catalog, up to its last commit. */
-interface Copy {
-  readonly commits: number
-  readonly summary: Summary
-  readonly byteLength: number
-  /** The bytes of the last commit, if it was appended. */
-  readonly lastCommit: Buffer
-  readonly frames: readonly Frame[]
-  /** The storage was closed after the last commit, so the journal holds nothing. */
-  readonly isClosed: boolean
-}
+/** What its frame adds to a checkpoint, at most. */
+const checkpointOverheadBytes = 30
 
 /** Where a catalog is. */
 export interface CatalogPlace {
@@ -66,11 +51,10 @@ export class Catalog {
   /** Whether it was read from the disk. */
   exists = false
   readonly #place: CatalogPlace
-  /** The latest frames of each log. */
-  readonly #logs = new Map<number, { log: Buffer; checkpoint?: Buffer; source?: Uint8Array | undefined }>()
+  readonly #logs = new Map<number, Listing>()
   readonly #serial = new Serial()
   #contentBytes = 0
-  #unsaved: Buffer[] = []
+  #unsaved: (Frame | FrameText)[] = []
   #commits = 0
   /** The length of both copies; `undefined` if they may differ, and must be rewritten. */
   #byteLength: number | undefined
@@ -92,16 +76,20 @@ export class Catalog {
   ): Promise<LoadedCatalog | undefined> {
     const { disk } = place
     const paths = Entry.catalogs.map((name) => join(place.path, name))
-    const copies = await Promise.all(paths.map((path) => readCopy(disk, path)))
+    const [first, second] = await Promise.all(paths.map((path) => readFile(disk, path)))
+    const copies = [first && (await parseCopy(paths[0]!, first))]
+    copies.push(second && (first?.equals(second) ? copies[0] : await parseCopy(paths[1]!, second)))
     const best = copies.reduce((one, other) => ((other?.commits ?? 0) > (one?.commits ?? 0) ? other : one))
     if (best === undefined) return undefined
     // A crash between the two writes leaves one copy a commit behind.
     for (const [index, copy] of copies.entries())
       if ((copy?.commits ?? 0) < best.commits - 1) onBadCopy(paths[index]!)
     const catalog = new Catalog(place, best.summary)
-    const logs = replay(best.frames)
-    for (const { checkpoint, pending: _, pendingBytes: __, replacements: ___, ...record } of logs)
-      catalog.put(record, checkpoint)
+    const logs: LogState[] = []
+    await visitAll(best.logs.values(), ({ record, text, checkpoint }) => {
+      logs.push(stateOf(record, checkpoint))
+      catalog.#list({ id: record.id, text, checkpoint })
+    })
     catalog.exists = true
     catalog.#commits = best.commits
     if (copies.every((copy) => copy?.commits === best.commits && copy.byteLength === best.byteLength))
@@ -124,11 +112,13 @@ export class Catalog {
 
   /** Includes a log in the next commit. The caller has synced its files. */
   put(record: LogRecord, checkpoint: Uint8Array | undefined): void {
-    const before = this.#logs.get(record.id)
-    const entry = { ...before, log: this.#add(['log', record], before?.log), source: checkpoint }
-    if (checkpoint !== before?.source)
-      entry.checkpoint = this.#add(['checkpoint', record.id, checkpoint ?? null], before?.checkpoint)
-    this.#logs.set(record.id, entry)
+    const { id } = record
+    const text = textOf(['log', record])
+    const before = this.#list({ id, text, checkpoint })
+    // A catalog that is rewritten needs no list of changes, which would grow while commits fail.
+    if (this.#byteLength === undefined && !this.#serial.isBusy) return
+    this.#unsaved.push(text)
+    if (checkpoint !== before?.checkpoint) this.#unsaved.push(['checkpoint', id, checkpoint ?? null])
   }
 
   /** Leaves a log out from the next commit on. The caller has removed its directory durably. */
@@ -136,8 +126,8 @@ export class Catalog {
     const entry = this.#logs.get(id)
     if (entry === undefined) return
     this.#logs.delete(id)
-    this.#contentBytes -= entry.log.length + (entry.checkpoint?.length ?? 0)
-    this.#unsaved.push(encodeFrame(['deleted', id]))
+    this.#contentBytes -= bytesOf(entry)
+    this.#unsaved.push(['deleted', id])
   }
 
   /** Makes all changes so far durable in both copies. With `isClosing`, also records that the journal is not needed. */
@@ -145,111 +135,43 @@ export class Catalog {
     return this.#serial.run(async () => {
       const { path, disk, tuning } = this.#place
       this.summary = { ...this.summary, firstSequence: Math.max(firstSequence, this.summary.firstSequence) }
-      const tail = [
-        encodeFrame(['commit', ++this.#commits, this.summary]),
-        ...(isClosing ? [encodeFrame(['closed'])] : []),
-      ]
+      const tail: Frame[] = [['commit', ++this.#commits, this.summary]]
+      if (isClosing) tail.push(['closed'])
       const position = this.#byteLength ?? Infinity
       const isSmall = position <= Math.max(tuning.minCatalogBytes, 2 * this.#contentBytes)
-      const [added, whole] = [
-        [...this.#unsaved, ...tail],
-        isSmall ? undefined : [...this.#contents(), ...tail],
-      ]
+      const added = this.#unsaved.concat(tail)
       this.#unsaved = []
       // After any failure, a sync included, the next commit writes new files.
       this.#byteLength = undefined
       const files = Entry.catalogs.map((name) => join(path, name))
-      if (whole === undefined && (await appendTo(disk, files, position, added))) {
-        this.#byteLength = position + byteLengthOf(added)
-        return
+      let byteLength = isSmall ? await appendTo(disk, files, position, added) : undefined
+      if (byteLength === undefined) {
+        const listings = [...this.#logs.values()]
+        for (const file of files) byteLength = await replace(disk, file, framesOf(listings, tail))
+        await disk.syncDirectory(path)
       }
-      const pieces = whole ?? [...this.#contents(), ...tail]
-      for (const file of files) await replace(disk, file, pieces)
-      await disk.syncDirectory(path)
-      this.#byteLength = byteLengthOf(pieces)
+      this.#byteLength = byteLength
     })
   }
 
-  #add(frame: Frame, replaced: Buffer | undefined): Buffer {
-    const bytes = unpooled(encodeFrame(frame))
-    this.#contentBytes += bytes.length - (replaced?.length ?? 0)
-    // A catalog that is rewritten needs no list of changes, which would grow while commits fail.
-    if (this.#byteLength !== undefined || this.#serial.isBusy) this.#unsaved.push(bytes)
-    return bytes
-  }
-
-  #contents(): Buffer[] {
-    const frames = [...this.#logs.values()].flatMap(({ log, checkpoint }) =>
-      checkpoint ? [log, checkpoint] : [log],
-    )
-    return [encodeFrame(['version', version]), ...frames]
+  /** @returns the listing that it replaces */
+  #list(listing: Listing): Listing | undefined {
+    const before = this.#logs.get(listing.id)
+    this.#logs.set(listing.id, listing)
+    this.#contentBytes += bytesOf(listing) - (before ? bytesOf(before) : 0)
+    return before
   }
 }
 
-async function readCopy(disk: Disk, path: string): Promise<Copy | undefined> {
-  const bytes = await readFile(disk, path)
-  const frames: Frame[] = []
-  let copy: Omit<Copy, 'frames' | 'isClosed'> | undefined
-  let [count, at] = [0, 0]
-  for (let body; (body = bytes && frameBody(bytes, at)) !== undefined;) {
-    const frame = unpack(body) as Frame
-    at += frameHeaderBytes + body.length
-    frames.push(frame)
-    if (frame[0] === 'version' && frame[1] !== version)
-      throw new LogError(
-        'LOG_DAMAGED',
-        `${path} has version ${frame[1]}, but this release reads up to version ${version}`,
-        { path },
-      )
-    if (frame[0] !== 'commit') continue
-    const lastCommit = bytes!.subarray(copy?.byteLength ?? at, at)
-    copy = { commits: frame[1], summary: frame[2], byteLength: at, lastCommit }
-    count = frames.length
+function bytesOf({ text, checkpoint }: Listing): number {
+  return text.length + (checkpoint ? checkpoint.length + checkpointOverheadBytes : 0)
+}
+
+function* framesOf(listings: readonly Listing[], tail: readonly Frame[]): Generator<Frame | FrameText> {
+  yield ['version', version]
+  for (const { id, text, checkpoint } of listings) {
+    yield text
+    if (checkpoint !== undefined) yield ['checkpoint', id, checkpoint]
   }
-  return copy && { ...copy, frames: frames.slice(0, count), isClosed: frames[count]?.[0] === 'closed' }
-}
-
-/** Removes the mark of a clean close, without needing space. The last commit is written again, because its sync may have failed. */
-async function reopen(disk: Disk, path: string, { byteLength, lastCommit }: Copy): Promise<void> {
-  await using file = await disk.open(path, 'existing')
-  if (lastCommit.length > 0) await file.write(byteLength - lastCommit.length, [lastCommit])
-  await file.truncate(byteLength)
-  await file.sync()
-}
-
-function replay(frames: readonly Frame[]): LogState[] {
-  const records = new Map<number, LogRecord>()
-  const checkpoints = new Map<number, Uint8Array | null>()
-  for (const frame of frames) {
-    if (frame[0] === 'log') records.set(frame[1].id, frame[1])
-    else if (frame[0] === 'checkpoint') checkpoints.set(frame[1], frame[2])
-    else if (frame[0] === 'deleted') records.delete(frame[1])
-  }
-  return Array.from(records.values(), (record) => {
-    const checkpoint = checkpoints.get(record.id)
-    // A view would keep the whole file in memory.
-    return stateOf(record, checkpoint ? unpooled(checkpoint) : undefined)
-  })
-}
-
-/** @returns false if a file has been removed */
-async function appendTo(
-  disk: Disk,
-  paths: readonly string[],
-  position: number,
-  pieces: readonly Uint8Array[],
-): Promise<boolean> {
-  for (const path of paths) {
-    await using file = await disk.open(path, 'existing').catch(ifMissing)
-    if (file === undefined) return false
-    await file.write(position, pieces)
-    await file.sync()
-  }
-  return true
-}
-
-async function replace(disk: Disk, path: string, pieces: readonly Uint8Array[]): Promise<void> {
-  const aside = `${path}+new`
-  await writeFile(disk, aside, pieces)
-  await disk.rename(aside, path)
+  yield* tail
 }

@@ -1,8 +1,8 @@
 import fs from 'node:fs'
-import { lchown, mkdir, readdir, rename, rm, stat as statPath, statfs } from 'node:fs/promises'
+import { lchown, rename, rm, stat as statPath, statfs } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { errorCode } from '@quorate/base'
-import { makeDirectory, syncDirectory } from '@quorate/base/durable-file'
+import { makeDirectory } from '@quorate/base/durable-file'
 import { tryLockFile } from '@quorate/log/internal'
 import { ifLost, ifMissing, ioError, isExhaustion, notDurable } from './disk-errors.ts'
 
@@ -35,6 +35,8 @@ export interface DiskRoom {
 export interface Disk {
   open(path: string, mode: OpenMode): Promise<DiskFile>
   list(path: string): Promise<{ readonly name: string; readonly isDirectory: boolean }[]>
+  /** The length of a file. It fails where opening the file to read would. */
+  size(path: string): Promise<number>
   /** Creates a directory durably, unless it exists. With `syncs: false`, the caller syncs its parent. */
   makeDirectory(path: string, options?: { readonly syncs: boolean }): Promise<unknown>
   syncDirectory(path: string): Promise<void>
@@ -101,6 +103,15 @@ const read = promisify(fs.read)
 const write = promisify(fs.writev)
 const truncate = promisify(fs.ftruncate)
 const sync = promisify(fs.fdatasync)
+const syncAll = promisify(fs.fsync)
+const statName = promisify(fs.stat)
+const readdir = promisify(fs.readdir)
+const mkdir = promisify(fs.mkdir)
+
+async function reading<Result>(path: string, task: (fd: number) => Promise<Result>): Promise<Result> {
+  const fd = await open(path, O_RDONLY)
+  return task(fd).finally(() => close(fd))
+}
 
 function fileOf(fd: number, path: string, mode: OpenMode): DiskFile {
   const syncsWrites = mode === 'synced' && !hasSyncedWrites
@@ -142,6 +153,11 @@ export const systemDisk: Disk = {
     const entries = await readdir(path, { withFileTypes: true })
     return entries.map((entry) => ({ name: entry.name, isDirectory: !entry.isFile() }))
   },
+  async size(path) {
+    const { size, uid, mode } = await statName(path)
+    const isOwn = uid === process.geteuid?.() && (mode & fs.constants.S_IRUSR) !== 0
+    return isOwn ? size : reading(path, async () => size)
+  },
   makeDirectory: (path, { syncs } = { syncs: true }) =>
     syncs
       ? makeDirectory(path)
@@ -151,7 +167,8 @@ export const systemDisk: Disk = {
             ? makeDirectory(path)
             : Promise.reject(error as Error),
         ),
-  syncDirectory,
+  // Windows cannot open a directory.
+  syncDirectory: async (path) => (process.platform === 'win32' ? undefined : reading(path, syncAll)),
   rename,
   remove: (path) => rm(path, { recursive: true, force: true }),
   space: async (path) => roomOf(await statfs(path)),

@@ -27,8 +27,10 @@ const logsAtOnce = 32
 export class SegmentEvidence {
   readonly #place: CatalogPlace
   readonly #reaches = new Map<LogState, Reach>()
+  readonly #hasDirectory: (logName: string) => boolean
 
-  constructor(place: CatalogPlace) {
+  constructor(place: CatalogPlace, hasDirectory: (logName: string) => boolean) {
+    this.#hasDirectory = hasDirectory
     this.#place = place
   }
 
@@ -65,6 +67,7 @@ export class SegmentEvidence {
   }
 
   async #exceeds(logName: string, reach: Reach): Promise<boolean> {
+    if (!this.#hasDirectory(logName)) return false
     const { disk } = this.#place
     const path = join(this.#place.path, directoryOf(logName))
     for (const { name } of (await disk.list(path).catch(ifLost)) ?? []) {

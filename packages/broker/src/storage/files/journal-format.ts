@@ -89,7 +89,11 @@ export function encodeGroup(
 
 /** The groups of a file from `firstSequence` on. It searches for each marker, so it also finds the groups after a damaged one. */
 export function findGroups(bytes: Buffer, marker: Uint8Array, firstSequence: number): Group[] {
-  const groups: Group[] = []
+  return [...groupsIn(bytes, marker, firstSequence)]
+}
+
+/** The same, one at a time. */
+export function* groupsIn(bytes: Buffer, marker: Uint8Array, firstSequence: number): Generator<Group> {
   for (let position, at = 0; (position = bytes.indexOf(marker, at)) >= 0;) {
     at = position + marker.length
     const body = frameBody(bytes, at)
@@ -104,9 +108,8 @@ export function findGroups(bytes: Buffer, marker: Uint8Array, firstSequence: num
       changes.push(change)
       at = end
     }
-    groups.push({ sequence, fileBytes, position, end: at, changes })
+    yield { sequence, fileBytes, position, end: at, changes }
   }
-  return groups
 }
 
 /** Whether a group begins at `position` whose header is incomplete or damaged. */
@@ -131,6 +134,7 @@ function decodeRow(
     ? entries.flatMap((entry) => emptyBatches(entry.baseOffset, entry.baseOffset + entry.count, entry.epoch))
     : withPayloads(entries, data, 0)
   const checkpoint = isDamaged || checkpointBytes < 0 ? undefined : Buffer.from(data.subarray(length))
-  const named = typeof argument === 'string' ? { name: argument } : { offset: argument ?? undefined }
-  return { change: { kind, id, ...named, batches, checkpoint, isDamaged }, end }
+  const name = typeof argument === 'string' ? argument : undefined
+  const offset = typeof argument === 'number' ? argument : undefined
+  return { change: { kind, id, name, offset, batches, checkpoint, isDamaged }, end }
 }

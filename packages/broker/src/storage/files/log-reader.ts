@@ -1,7 +1,7 @@
 import { type Batch, nextOffset, type Offset } from '@quorate/base'
 import { LogError } from '@quorate/log'
 import { batchIndex, sliceBatches } from '../batch-list.ts'
-import { type LogState, segmentIndex } from './log-state.ts'
+import { type LogState, type Segment, segmentIndex } from './log-state.ts'
 import type { SegmentFiles, Selection } from './segment-files.ts'
 
 /** Reads a log from its replacements, its segments and its pending batches, while they change. */
@@ -10,6 +10,10 @@ export class LogReader {
   rewinds = 0
   readonly #state: LogState
   readonly #files: SegmentFiles
+  /** The time of the batch at the start offset, so that retention reads no file of an idle log. */
+  #first:
+    | { readonly segment: Segment; readonly startOffset: Offset; readonly timestampMs: number }
+    | undefined
 
   constructor(state: LogState, files: SegmentFiles) {
     this.#state = state
@@ -51,6 +55,13 @@ export class LogReader {
   /** Implements `PartitionLog.offsetForTimestamp`. It reads only side files. Call it while the segments do not change. */
   async offsetForTimestamp(timestampMs: number): Promise<Offset | undefined> {
     const { segments, pending, replacements, startOffset } = this.#state
+    const first = replacements.length === 0 ? this.#first : undefined
+    if (
+      first?.startOffset === startOffset &&
+      first.segment === segments[0] &&
+      first.timestampMs >= timestampMs
+    )
+      return startOffset
     const isYoung = (batch: Omit<Batch, 'payload'>): boolean =>
       batch.timestampMs >= timestampMs && batch.baseOffset + batch.count > startOffset
     const isWanted = (batch: Omit<Batch, 'payload'>): boolean =>
@@ -71,7 +82,10 @@ export class LogReader {
       for (let number = side.chunkAt(startOffset); number < side.chunkCount; number++) {
         const found =
           side.chunk(number).maxTimestampMs < timestampMs ? undefined : side.entries(number).find(isWanted)
-        if (found !== undefined && found.baseOffset < segment.endOffset) return earliest(found)
+        if (found === undefined || found.baseOffset >= segment.endOffset) continue
+        if (found.baseOffset <= startOffset)
+          this.#first = { segment, startOffset, timestampMs: found.timestampMs }
+        return earliest(found)
       }
     }
     return earliest(pending.find(isWanted))

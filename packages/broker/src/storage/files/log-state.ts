@@ -90,7 +90,35 @@ export function isForeign({ sequence }: LogRecord): boolean {
 }
 
 export function stateOf(record: LogRecord, checkpoint?: Uint8Array): LogState {
-  return { ...record, checkpoint, pending: [], pendingBytes: 0, replacements: [] }
+  // A spread with further fields would give each log a hidden class of its own, which is larger than the log.
+  const {
+    id,
+    name,
+    previousName,
+    sequence,
+    startOffset,
+    endOffset,
+    epochs,
+    segments,
+    deletedSinceMs,
+    isDamaged,
+  } = record
+  return {
+    id,
+    name,
+    previousName,
+    sequence,
+    startOffset,
+    endOffset,
+    epochs,
+    segments,
+    deletedSinceMs,
+    isDamaged,
+    checkpoint,
+    pending: [],
+    pendingBytes: 0,
+    replacements: [],
+  }
 }
 
 /**
@@ -131,7 +159,7 @@ export function applyChange(state: LogState, change: Change, { sequence, wallTim
 function append(state: LogState, batches: readonly Batch[]): void {
   for (const batch of batches) {
     if (state.epochs.at(-1)?.epoch !== batch.epoch)
-      state.epochs = [...state.epochs, { epoch: batch.epoch, startOffset: batch.baseOffset }]
+      state.epochs = state.epochs.concat({ epoch: batch.epoch, startOffset: batch.baseOffset })
     state.pending.push(batch)
     state.pendingBytes += batch.payload.length
     state.endOffset = nextOffset(batch)

@@ -1,7 +1,8 @@
 import { type Clock, type Logger, nextOffset, type Offset, type Random } from '@quorate/base'
+import { visitAll } from '../../serial.ts'
 import { Catalog, type CatalogPlace } from './catalog.ts'
 import { markerBytes } from './journal-format.ts'
-import { Entry, logNameOf } from './layout.ts'
+import { directoryOf, Entry, logNameOf } from './layout.ts'
 import { holdsSegments, removeDirectory } from './log-directory.ts'
 import { foundLog, isForeign, Kind, type LogState } from './log-state.ts'
 import { emptyReplay, type Replay, replayJournal, type TornGroup } from './replay.ts'
@@ -20,6 +21,8 @@ export interface Recovered extends Pick<Replay, 'end' | 'hasDamage' | 'hasGap'> 
   readonly catalog: Catalog
   readonly testimony: Testimony
   readonly logs: readonly LogState[]
+  /** Whether the storage had an entry for a log. One without needs no file operation. */
+  readonly hasDirectory: (logName: string) => boolean
   /** The logs that differ from the catalog. */
   readonly changed: ReadonlySet<LogState>
   /** The logs that a discarded last group may have changed, if nothing else is wrong: see `PartitionStorage.doubt`. */
@@ -32,6 +35,10 @@ export interface Recovered extends Pick<Replay, 'end' | 'hasDamage' | 'hasGap'> 
 export async function recover(context: RecoveryContext): Promise<Recovered> {
   const { path, disk, clock, random, logger } = context
   const entries = await disk.list(path)
+  // A file system may ignore case.
+  const present = new Set<string>()
+  await visitAll(entries, ({ name }) => present.add(name.toLowerCase()))
+  const hasDirectory = (logName: string): boolean => present.has(directoryOf(logName).toLowerCase())
   const loaded = await Catalog.load(context, (file) =>
     logger.warn({ path: file }, 'a copy of the catalog is damaged, and is restored from the other'),
   )
@@ -40,12 +47,17 @@ export async function recover(context: RecoveryContext): Promise<Recovered> {
   const marker = Uint8Array.from({ length: markerBytes }, () => 1 + Math.floor(random() * 255))
   const catalog = loaded?.catalog ?? new Catalog(context, { marker, firstSequence: 1, nextLogId: 1 })
   const { summary } = catalog
-  const logs = new Map(loaded?.logs.map((log) => [log.id, log]))
+  const logs = new Map<number, LogState>()
+  await visitAll(loaded?.logs ?? [], (log) => logs.set(log.id, log))
   const testimony = await readWitness(context, summary.marker)
   const durableSequence = loaded === undefined ? 0 : testimony.sequence
   const replay =
     loaded?.wasClosed === false || durableSequence >= summary.firstSequence
-      ? await replayJournal(context, summary, logs, { wallTimeMs: clock.wallTime(), durableSequence })
+      ? await replayJournal(context, summary, logs, {
+          wallTimeMs: clock.wallTime(),
+          durableSequence,
+          hasDirectory,
+        })
       : emptyReplay(summary)
   const { end, hasGap, deleted } = replay
   if (hasGap) logger.error({ path }, 'a part of the journal is missing; every log needs a repair')
@@ -63,16 +75,21 @@ export async function recover(context: RecoveryContext): Promise<Recovered> {
     changed.delete(log)
     catalog.delete(log.id)
   }
-  const names = new Set([...logs.values()].flatMap(({ name, previousName }) => [name, previousName]))
+  const names = new Set<string | null>()
+  await visitAll(logs.values(), ({ name, previousName }) => names.add(name).add(previousName))
   // After a gap, the directory may be that of a later log with the same name.
   const removed = hasGap ? [] : deleted.filter(({ name }) => !names.has(name))
   for (const { name } of removed) names.add(name)
   for (const { id } of deleted) catalog.delete(id)
 
   let { hasDamage } = replay
-  for (const entry of entries) {
+  const unknown: string[] = []
+  await visitAll(entries, (entry) => {
     const name = entry.isDirectory ? logNameOf(entry.name) : undefined
-    if (name === undefined || names.has(name) || !(await holdsSegments(context, name))) continue
+    if (name !== undefined && !names.has(name)) unknown.push(name)
+  })
+  for (const name of unknown) {
+    if (!(await holdsSegments(context, name))) continue
     const log = foundLog(nextLogId++, name)
     logs.set(log.id, log)
     changed.add(log)
@@ -102,6 +119,7 @@ export async function recover(context: RecoveryContext): Promise<Recovered> {
   return {
     catalog,
     testimony,
+    hasDirectory,
     doubted: end.torn && isConfined ? logsChangedBy(end.torn, logs) : undefined,
     logs: [...logs.values()],
     changed,

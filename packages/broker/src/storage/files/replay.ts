@@ -1,10 +1,12 @@
 import { join } from 'node:path'
 import { type Batch, nextOffset } from '@quorate/base'
+import { visitAll } from '../../serial.ts'
 import { emptyBatches } from '../gaps.ts'
-import type { CatalogPlace, Summary } from './catalog.ts'
+import type { CatalogPlace } from './catalog.ts'
+import type { Summary } from './catalog-file.ts'
 import { readFile } from './disk.ts'
 import { SegmentEvidence } from './evidence.ts'
-import { findGroups, type FoundChange, type Group, hasBrokenHeader } from './journal-format.ts'
+import { type FoundChange, type Group, groupsIn, hasBrokenHeader } from './journal-format.ts'
 import { Entry } from './layout.ts'
 import { applyChange, type Change, emptyRecord, Kind, type LogState, stateOf } from './log-state.ts'
 
@@ -59,10 +61,18 @@ export async function replayJournal(
   place: CatalogPlace,
   summary: Summary,
   logs: Map<number, LogState>,
-  { wallTimeMs, durableSequence }: { readonly wallTimeMs: number; readonly durableSequence: number },
+  {
+    wallTimeMs,
+    durableSequence,
+    hasDirectory,
+  }: {
+    readonly wallTimeMs: number
+    readonly durableSequence: number
+    readonly hasDirectory: (logName: string) => boolean
+  },
 ): Promise<Replay> {
   const { groups, files, isCutShort } = await readGroups(place, summary)
-  const evidence = new SegmentEvidence(place)
+  const evidence = new SegmentEvidence(place, hasDirectory)
   const changed = new Set<LogState>()
   const deleted: LogState[] = []
   let [nextSequence, hasGap, hasDamage] = [summary.firstSequence, isCutShort, false]
@@ -91,14 +101,14 @@ export async function replayJournal(
     }
   }
 
-  for (const log of logs.values()) evidence.add(log)
+  await visitAll(logs.values(), (log) => evidence.add(log))
   // Each write starts after the one before it is durable, so only the last one can be incomplete.
   const newest = groups.at(-1)
   const mayBeTorn =
     newest !== undefined &&
     newest.sequence > durableSequence &&
     newest.changes.some(({ isDamaged }) => isDamaged)
-  for (const group of mayBeTorn ? groups.slice(0, -1) : groups) apply(group)
+  await visitAll(mayBeTorn ? groups.slice(0, -1) : groups, apply, changeCount)
   hasGap ||= mayBeTorn && newest.sequence !== nextSequence
   let hasLostEnd = hasGap || (await evidence.showsLoss(logs.values()))
   const isTorn = mayBeTorn && !hasLostEnd
@@ -155,12 +165,17 @@ async function readGroups(
   let isCutShort = false
   for (const [file, name] of Entry.journals.entries()) {
     const bytes = (await readFile(disk, join(path, name))) ?? Buffer.alloc(0)
-    const found = findGroups(bytes, marker, firstSequence)
+    const found: Group[] = []
+    await visitAll(groupsIn(bytes, marker, firstSequence), (group) => found.push(group), changeCount)
     isCutShort ||= bytes.length < (found.at(-1)?.fileBytes ?? tuning.journalStepBytes)
     files.push(bytes)
     for (const group of found) groups.push({ ...group, file })
   }
   return { groups: groups.toSorted((one, other) => one.sequence - other.sequence), files, isCutShort }
+}
+
+function changeCount({ changes }: Group): number {
+  return changes.length
 }
 
 /** The log that begins with a change. If its creation may be lost, its name is too, but its batches are kept. */

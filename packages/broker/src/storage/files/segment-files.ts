@@ -44,13 +44,21 @@ export interface Selection {
 /** What was appended to a segment since its last sync. */
 interface Unsynced {
   readonly from: Offset
-  /** The open files that took all of it. A failed write-back is certain to be reported only to those. */
-  files: readonly DiskFile[]
+  /** The numbers of the open files that took all of it. A failed write-back is certain to be reported only to those. */
+  files: readonly number[]
 }
 
 export function newSegment(baseOffset: Offset, version: number): Segment {
-  const contents = { logBytes: 0, sideBytes: 0, maxTimestampMs: -1, marks: [] }
-  return { baseOffset, version, endOffset: baseOffset, ...contents, isTruncated: false }
+  return {
+    baseOffset,
+    version,
+    endOffset: baseOffset,
+    logBytes: 0,
+    sideBytes: 0,
+    maxTimestampMs: -1,
+    marks: [],
+    isTruncated: false,
+  }
 }
 
 /** The directory of one log. It reads and writes segments, and leaves their order to its caller. */
@@ -61,7 +69,8 @@ export class SegmentFiles {
   #hasNewNames = false
   /** From {@link NewDirectories.make}. */
   #directoryNumber = 0
-  readonly #unsynced = new WeakMap<Segment, Unsynced>()
+  /** Absent while it would be empty, as for most logs. */
+  #unsynced: Map<SegmentId, Unsynced> | undefined
 
   constructor(context: FileContext, log: Pick<LogRecord, 'isDamaged' | 'name'>) {
     this.#context = context
@@ -94,7 +103,7 @@ export class SegmentFiles {
     let isCut = false
     if (last !== undefined) {
       const sizes = await Promise.all(
-        fileKinds.map((kind) => this.#reading(last, kind, (file) => file.size())),
+        fileKinds.map((kind) => this.#reading(last, kind, this.#context.disk.size(this.#pathOf(last, kind)))),
       )
       const lengths = [last.logBytes, last.sideBytes]
       for (const [index, kind] of fileKinds.entries())
@@ -126,8 +135,8 @@ export class SegmentFiles {
     const frames = encodeChunks(batches, tuning.chunkBytes)
     try {
       if (isNew) await this.#prepareFiles()
-      const write = (kind: FileKind, position: number, pieces: readonly Uint8Array[]): Promise<DiskFile> =>
-        this.#use(segment, kind, mode, (file) => file.write(position, pieces).then(() => file))
+      const write = (kind: FileKind, position: number, pieces: readonly Uint8Array[]): Promise<number> =>
+        this.#use(segment, kind, mode, (file, number) => file.write(position, pieces).then(() => number))
       const payloads = batches.map(({ payload }) => payload)
       this.#written(segment, [
         await write('log', segment.logBytes, payloads),
@@ -218,16 +227,15 @@ export class SegmentFiles {
    * @returns false if the files have been removed, or lack what was appended
    */
   async sync(segment: Segment, opens = Infinity): Promise<boolean> {
-    const unsynced = this.#unsynced.get(segment)
-    this.#unsynced.delete(segment)
+    const unsynced = this.#takeUnsynced(segment)
     try {
-      const synced: DiskFile[] = []
+      const synced: number[] = []
       for (const kind of fileKinds) {
         const isNamed = await this.#use(segment, kind, 'existing', async (file, number) => {
           await this.#context.openFiles
             .syncing(() => file.sync())
             .catch((error: unknown) => Promise.reject(notDurable(this.#pathOf(segment, kind), error)))
-          synced.push(file)
+          synced.push(number)
           return number > opens || file.hasName()
         }).catch(ifLost)
         if (isNamed !== true) return false
@@ -238,7 +246,7 @@ export class SegmentFiles {
         (await this.#readBack(segment, unsynced.from))
       )
     } catch (error) {
-      if (unsynced !== undefined) this.#unsynced.set(segment, { ...unsynced, files: [] })
+      if (unsynced !== undefined) (this.#unsynced ??= new Map()).set(segment, { ...unsynced, files: [] })
       throw error
     }
   }
@@ -259,6 +267,7 @@ export class SegmentFiles {
 
   async remove(segments: readonly SegmentId[]): Promise<void> {
     const { disk, openFiles } = this.#context
+    for (const segment of segments) this.#takeUnsynced(segment)
     await openFiles.release(segments)
     for (const segment of segments)
       for (const kind of fileKinds) await disk.remove(this.#pathOf(segment, kind))
@@ -278,7 +287,14 @@ export class SegmentFiles {
     this.#exists = true
   }
 
-  #written(segment: Segment, files: readonly DiskFile[]): void {
+  #takeUnsynced(segment: SegmentId): Unsynced | undefined {
+    const unsynced = this.#unsynced?.get(segment)
+    if (this.#unsynced?.delete(segment) && this.#unsynced.size === 0) this.#unsynced = undefined
+    return unsynced
+  }
+
+  #written(segment: Segment, files: readonly number[]): void {
+    this.#unsynced ??= new Map()
     const unsynced = this.#unsynced.get(segment)
     if (unsynced === undefined) this.#unsynced.set(segment, { from: segment.endOffset, files })
     else if (!isSame(unsynced.files, files)) unsynced.files = []
@@ -308,7 +324,11 @@ export class SegmentFiles {
   }
 
   #readBytes(segment: SegmentId, kind: FileKind, position: number, length: number): Promise<Buffer> {
-    return this.#reading(segment, kind, (file) => file.read(position, length))
+    return this.#reading(
+      segment,
+      kind,
+      this.#use(segment, kind, 'read', (file) => file.read(position, length)),
+    )
   }
 
   #use<Result>(
@@ -321,12 +341,8 @@ export class SegmentFiles {
   }
 
   /** A file that cannot be read, such as one on a bad sector, damages only its log. */
-  #reading<Result>(
-    segment: SegmentId,
-    kind: FileKind,
-    task: (file: DiskFile) => Promise<Result>,
-  ): Promise<Result> {
-    return this.#use(segment, kind, 'read', task).catch((cause: unknown) => {
+  #reading<Result>(segment: SegmentId, kind: FileKind, read: Promise<Result>): Promise<Result> {
+    return read.catch((cause: unknown) => {
       if (isLoss(cause)) throw this.#damaged('LOG_CORRUPT', segment, kind, errorMessage(cause))
       throw ioError('read', this.#pathOf(segment, kind), cause)
     })
@@ -347,6 +363,6 @@ export class SegmentFiles {
   }
 }
 
-function isSame(one: readonly DiskFile[], other: readonly DiskFile[]): boolean {
+function isSame(one: readonly number[], other: readonly number[]): boolean {
   return one.length > 0 && one[0] === other[0] && one[1] === other[1]
 }

@@ -65,7 +65,8 @@ export class StoredLog {
   readonly #context: LogContext
   readonly #changing = new Serial()
   readonly #settling = new Serial()
-  readonly #unsynced = new Set<Segment>()
+  /** Absent while the log is idle. */
+  #unsyncedSegments: Set<Segment> | undefined
   /** Rewritten segments, which the catalog may still refer to. */
   #obsolete: Segment[] = []
   /** The catalog's next commit no longer refers to them. */
@@ -77,7 +78,7 @@ export class StoredLog {
   #needsRescue = false
   #syncFailure: Error | undefined
 
-  /** With `isNew`, the caller has just found no segment in its directory. */
+  /** With `isNew`, the caller has found no segment in its directory. */
   constructor(context: LogContext, state: LogState, { isNew } = { isNew: false }) {
     this.#isReconciled = isNew
     this.#context = context
@@ -190,6 +191,10 @@ export class StoredLog {
     this.#context.logger.error({ err, log: this.state.name }, 'the log of a partition is damaged')
   }
 
+  get #unsynced(): Set<Segment> {
+    return (this.#unsyncedSegments ??= new Set())
+  }
+
   async #removeObsolete(): Promise<void> {
     this.#isRemovalDue = true
     await this.#context.catalog.commit()
@@ -223,8 +228,8 @@ export class StoredLog {
       deletedSinceMs,
       isDamaged,
     }
-    const unsynced = [...this.#unsynced]
-    this.#unsynced.clear()
+    const unsynced = [...(this.#unsyncedSegments ?? [])]
+    this.#unsyncedSegments = undefined
     return { record, checkpoint, unsynced }
   }
 
@@ -267,8 +272,9 @@ export class StoredLog {
         this.#lost(segment)
         continue
       }
-      if (segment !== last) state.segments.push(segment)
-      state.pending.splice(0, batches.length)
+      // Unlike `push` and `splice`, these leave no spare capacity in an idle log.
+      if (segment !== last) state.segments = state.segments.concat(segment)
+      state.pending = state.pending.slice(batches.length)
       state.pendingBytes -= payloadBytes(batches)
       this.#segmentBytes += segmentBytes(segment)
       this.#unsynced.add(segment)

@@ -1,3 +1,4 @@
+import { forEach } from '../../serial.ts'
 import type { Admission } from '../admission.ts'
 import type { Segment } from './log-state.ts'
 import { isUntidy, totalBytes } from './rewrite-plan.ts'
@@ -39,7 +40,8 @@ export class Tidier {
 
   async #tidy(): Promise<void> {
     const { admission, isStopped, onError } = this.#context
-    for (const [log, replacedBefore] of this.#untidy) {
+    await forEach(this.#untidy.keys(), 1, async (log) => {
+      const replacedBefore = this.#untidy.get(log)
       const { state } = log
       if (isStopped()) return
       // A compaction that is still running will replace more of the same segment.
@@ -49,6 +51,6 @@ export class Tidier {
       else if (replacedUpTo >= 0 ? replacedUpTo === replacedBefore : log.due.length > 0) {
         if (await admission.hasRoomFor(totalBytes(log.due))) await log.tidy().catch(onError)
       }
-    }
+    })
   }
 }

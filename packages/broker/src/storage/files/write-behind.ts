@@ -18,11 +18,15 @@ export class WriteBehind {
   readonly #onError: (error: unknown) => void
   /** The logs with pending batches and the memory of those, oldest first. */
   readonly #waiting = new Map<StoredLog, number>()
+  /** Where the search for the oldest continues. A new iterator would pass every deleted entry again. */
+  #oldest: Iterator<StoredLog, undefined> | undefined
   readonly #large = new Set<StoredLog>()
   readonly #flushing = new Map<StoredLog, Promise<void>>()
   /** A payload keeps its whole buffer alive, so each buffer is counted once, in full. */
   readonly #counted = new WeakSet<ArrayBufferLike>()
   #allowance = 0
+  /** The least memory that has been pending since the replay. */
+  #replayedBytes = 0
   #isClosed = false
   #drained: PromiseWithResolvers<void> | undefined
 
@@ -46,6 +50,11 @@ export class WriteBehind {
     this.#pump()
   }
 
+  /** What is pending has been replayed, and may exceed the limit. Appends go in step with its flushes, instead of waiting for all. */
+  replayed(): void {
+    this.#replayedBytes = this.bytes
+  }
+
   /** A promise while appends must wait for the flushes. */
   drained(): Promise<void> | undefined {
     return this.#isOverloaded ? (this.#drained ??= Promise.withResolvers()).promise : undefined
@@ -63,6 +72,7 @@ export class WriteBehind {
   /** Flushes the logs that have waited longest, and retries after a failure. */
   tick(): void {
     const { size } = this.#waiting
+    this.#oldest = undefined
     this.#allowance = size > maxLogsInTurn && !this.isBlocked ? 0 : Math.min(size, flushesPerTick)
     if (this.#waiting.size + this.#flushing.size === 0) this.isBlocked = false
     this.#pump()
@@ -81,7 +91,10 @@ export class WriteBehind {
   }
 
   get #isOverloaded(): boolean {
-    return this.bytes > this.#limit + 2 * this.#tuning.maxPendingBytes && !this.isBlocked
+    return (
+      this.bytes > Math.max(this.#limit, this.#replayedBytes) + 2 * this.#tuning.maxPendingBytes &&
+      !this.isBlocked
+    )
   }
 
   #wait(log: StoredLog, bytes: number): void {
@@ -101,7 +114,13 @@ export class WriteBehind {
     if (this.#isClosed) return undefined
     if (!this.isBlocked) for (const log of this.#large) if (!this.#flushing.has(log)) return log
     if (this.#allowance <= 0 && (this.isBlocked || this.bytes <= this.#limit)) return undefined
-    for (const log of this.#waiting.keys()) if (!this.#flushing.has(log)) return (this.#allowance--, log)
+    const log = this.#nextWaiting(this.#oldest) ?? this.#nextWaiting((this.#oldest = this.#waiting.keys()))
+    if (log !== undefined) this.#allowance--
+    return log
+  }
+
+  #nextWaiting(logs: Iterator<StoredLog, undefined> | undefined): StoredLog | undefined {
+    for (let log; (log = logs?.next().value) !== undefined;) if (!this.#flushing.has(log)) return log
     return undefined
   }
 
@@ -124,6 +143,7 @@ export class WriteBehind {
     try {
       await task()
       this.bytes -= bytes
+      this.#replayedBytes = Math.min(this.#replayedBytes, this.bytes)
     } catch (error) {
       if (bytes > 0) this.#wait(log, bytes)
       throw error
