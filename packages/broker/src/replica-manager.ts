@@ -169,6 +169,7 @@ export class ReplicaManager {
         work,
         maxBatchBytes,
         replicas: () => set.values(),
+        index: set.index,
         producerExpirationMs,
         onCompacted,
       },
@@ -199,7 +200,7 @@ export class ReplicaManager {
       health: () => this.#health(),
       watchLeadership: (topicName, listener) => {
         const unwatch = this.#watches.add(topicName, listener)
-        this.#watches.refresh(set.values())
+        this.#watches.refreshTopics((name) => set.ofTopic(name))
         return unwatch
       },
     }
@@ -261,7 +262,7 @@ export class ReplicaManager {
   /** The broker began or ceased to serve clients. */
   servingChanged(): void {
     this.#waits.recheck()
-    this.#watches.refresh(this.#set.values())
+    this.#watches.refreshTopics((name) => this.#set.ofTopic(name))
   }
 
   /** Call it after the last publication. */
@@ -291,16 +292,10 @@ export class ReplicaManager {
   }
 
   #health(): ReplicasHealth {
-    let underMinIsrPartitions = 0
-    for (const replica of this.#set.values()) {
-      const { leader, partition } = replica
-      const isIncomplete = partition.isr.length < partition.replicas.length
-      if (isIncomplete && leader?.isUnderMinIsr(replica.config.minInsyncReplicas)) underMinIsrPartitions++
-    }
     const { aside, disk, held, repairs } = this.failures
     const { count: stalledReplicas, reason: stallReason } = this.#fetchers.stalls
     return {
-      underMinIsrPartitions,
+      underMinIsrPartitions: this.#set.index.underMinIsr.size,
       isDiskFull: disk.isFull,
       failedWrites: disk.failedWrites,
       damagedReplicas: repairs.replicas.size,
@@ -315,14 +310,7 @@ export class ReplicaManager {
   }
 
   #oldestTransactionMs(): number {
-    const nowMs = this.#options.clock.wallTime()
-    let oldestMs = nowMs
-    for (const { leader, log } of this.#set.values()) {
-      const { open } = log.producers.transactions
-      if (leader !== undefined && open.size > 0)
-        oldestMs = Math.min(oldestMs, open.values().next().value!.startedMs)
-    }
-    return Math.floor(nowMs - oldestMs)
+    return this.#set.index.oldestTransactionMs(this.#options.clock.wallTime())
   }
 
   async #measureTransactions(): Promise<never> {

@@ -3,6 +3,7 @@ import { inTurns } from '../delta-applier/in-turns.ts'
 import { errorMessage } from '../errors.ts'
 import type { RecordWork } from '../memory/record-work.ts'
 import { failure, type PartitionResult } from '../partition/failure.ts'
+import type { ReplicaIndex } from '../replicas/replica-index.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { Serial } from '../serial.ts'
 import { compact, type CompactionContext } from './compaction.ts'
@@ -11,6 +12,7 @@ import { enforceRetention } from './retention.ts'
 /** What the background work of a broker's replicas needs. Times are milliseconds. */
 export interface MaintenanceOptions {
   readonly replicas: () => Iterable<Replica>
+  readonly index: ReplicaIndex
   readonly checkpointIntervalMs: number
   readonly retentionCheckIntervalMs: number
   readonly compactionIntervalMs: number
@@ -42,14 +44,27 @@ export class Maintenance {
 
   /** Starts the loops. Each rejects with the signal's reason, or with an unexpected error. */
   run(): Promise<never>[] {
-    const { clock, checkpointIntervalMs, retentionCheckIntervalMs, compactionIntervalMs } = this.#options
+    const { clock, index, checkpointIntervalMs, retentionCheckIntervalMs, compactionIntervalMs } =
+      this.#options
     return [
-      this.#every(checkpointIntervalMs, checkpointsAtOnce, ({ log }) => log.checkpointIfWorthwhile()),
-      this.#every(retentionCheckIntervalMs, 16, (replica) => {
-        replica.log.producers.expire(clock.wallTime() - this.#options.producerExpirationMs())
-        return enforceRetention(replica, clock.wallTime())
-      }),
-      this.#every(compactionIntervalMs, 1, (replica) => this.#compact(replica)),
+      this.#every(
+        checkpointIntervalMs,
+        checkpointsAtOnce,
+        () => [...index.unsaved],
+        ({ log }) => log.checkpointIfWorthwhile(),
+      ),
+      this.#every(
+        retentionCheckIntervalMs,
+        16,
+        () => this.#expireProducers(),
+        (replica) => enforceRetention(replica, clock.wallTime()),
+      ),
+      this.#every(
+        compactionIntervalMs,
+        1,
+        () => [...index.compacted],
+        (replica) => this.#compact(replica),
+      ),
     ]
   }
 
@@ -71,7 +86,7 @@ export class Maintenance {
       }
       return {}
     } catch (error) {
-      const code = isActive(replica) ? 'KAFKA_STORAGE_ERROR' : 'NOT_LEADER_OR_FOLLOWER'
+      const code = replica.hasRole ? 'KAFKA_STORAGE_ERROR' : 'NOT_LEADER_OR_FOLLOWER'
       return failure(code, `cannot clean up ${name}: ${errorMessage(error)}`)
     }
   }
@@ -81,40 +96,52 @@ export class Maintenance {
     // The topic may have become compacted since the leader last computed the replicated offset.
     replica.review()
     const { cleanOffset } = replica.log.cleaner
-    await this.#passes.run(() => compact(replica, this.#compaction, forcedEnd))
+    await this.#passes
+      .run(() => compact(replica, this.#compaction, forcedEnd))
+      .finally(() => this.#options.index.update(replica))
     if (replica.log.cleaner.cleanOffset > cleanOffset) this.#options.onCompacted(replica)
+  }
+
+  /** Time alone makes expiry and retention due, so this visits idle logs too. @returns the leaders that have records */
+  async #expireProducers(): Promise<Replica[]> {
+    const { clock, producerExpirationMs, replicas } = this.#options
+    const idleSinceMs = clock.wallTime() - producerExpirationMs()
+    const leaders: Replica[] = []
+    const visit = (replica: Replica): void => {
+      const { hasRole, leader, log } = replica
+      if (!hasRole || log.stored === undefined) return
+      log.producers.expire(idleSinceMs)
+      if (leader !== undefined && log.startOffset < log.endOffset) leaders.push(replica)
+    }
+    await inTurns(replicas(), visit, this.#compaction)
+    return leaders
   }
 
   async #every(
     intervalMs: number,
     atOnce: number,
+    select: () => Promise<Replica[]> | Replica[],
     task: (replica: Replica) => Promise<void>,
   ): Promise<never> {
     const { clock, logger, signal } = this.#compaction
     const attempt = (replica: Replica): Promise<void> =>
       task(replica).catch((err: unknown) => {
         // A role change or a deletion can remove what the task was reading.
-        if (!signal.aborted && isActive(replica))
+        if (!signal.aborted && replica.hasRole)
           logger.error({ err, partition: replica.name }, 'cannot clean up the log of a partition')
       })
     for (;;) {
       await sleep(clock, intervalMs, signal)
-      const stored: Replica[] = []
-      const select = (replica: Replica): void => void (replica.log.stored && stored.push(replica))
-      await inTurns(this.#options.replicas(), select, { clock, signal })
+      const stored = await select()
       for (let from = 0; from < stored.length; from += atOnce) {
         await Promise.all(
           stored
             .slice(from, from + atOnce)
-            .filter(isActive)
+            .filter(({ hasRole }) => hasRole)
             .map(attempt),
         )
         await sleep(clock, 0, signal)
       }
     }
   }
-}
-
-function isActive({ leader, following }: Replica): boolean {
-  return leader !== undefined || following !== undefined
 }

@@ -32,8 +32,24 @@ export function localPartition(
   partition: Partition,
   { topics }: Pick<Image<Controller>, 'topics'>,
 ): LocalPartition {
-  const topicName = topics.get(partition.topicId)!.name
-  return { ...partition, topicName, role: partition.leader === brokerId ? 'leader' : 'follower' }
+  // A spread with further fields takes ten times as long, and more memory.
+  return {
+    topicId: partition.topicId,
+    partitionId: partition.partitionId,
+    replicas: partition.replicas,
+    isr: partition.isr,
+    leader: partition.leader,
+    leaderEpoch: partition.leaderEpoch,
+    partitionEpoch: partition.partitionEpoch,
+    directories: partition.directories,
+    removingReplicas: partition.removingReplicas,
+    addingReplicas: partition.addingReplicas,
+    eligibleLeaderReplicas: partition.eligibleLeaderReplicas,
+    lastKnownElr: partition.lastKnownElr,
+    leaderRecoveryState: partition.leaderRecoveryState,
+    topicName: topics.get(partition.topicId)!.name,
+    role: partition.leader === brokerId ? 'leader' : 'follower',
+  }
 }
 
 /** The log directory of a broker's replica; `undefined` if none is known. */

@@ -4,7 +4,7 @@ import { isReplica, partitionKey } from '../delta-applier/local-partitions.ts'
 import { BrokerError } from '../errors.ts'
 import { isTopicId, type LogName } from '../partition/log-name.ts'
 import type { KeptLogs } from '../replicas/replicas.ts'
-import { Serial } from '../serial.ts'
+import { Serial, visitAll } from '../serial.ts'
 import type { SetAsideLogs } from './set-aside-logs.ts'
 
 /**
@@ -17,11 +17,11 @@ export async function keepUnknownLogs(
   image: ControllerImage,
   brokerId: number,
 ): Promise<boolean> {
-  const unknown = (await aside.load()).filter(
-    ({ kind, topicId, partitionId }) =>
-      (kind === undefined || kind === 'damaged') &&
-      !isReplica(brokerId, image.partitions.get([topicId, partitionId])),
-  )
+  const unknown: LogName[] = []
+  await visitAll(await aside.load(), (log) => {
+    if (log.kind !== undefined && log.kind !== 'damaged') return
+    if (!isReplica(brokerId, image.partitions.get([log.topicId, log.partitionId]))) unknown.push(log)
+  })
   // The partition's own log comes last, because the newest kept log is the one that is adopted.
   for (const { name, key } of unknown.toSorted(
     (a, b) => Number(a.kind === undefined) - Number(b.kind === undefined),

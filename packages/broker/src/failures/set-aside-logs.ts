@@ -1,4 +1,5 @@
 import { isTopicId, type LogKind, type LogName, parseLogName } from '../partition/log-name.ts'
+import { visitAll } from '../serial.ts'
 import { markSalvaged } from '../storage/gaps.ts'
 import type { PartitionStorage } from '../storage/partition-log.ts'
 import { copyBatches } from './copy-batches.ts'
@@ -20,11 +21,16 @@ export class SetAsideLogs {
   /** Reads the names in the storage. @returns the logs of all partitions, whether set aside or not */
   async load(): Promise<LogName[]> {
     const names = await this.#storage.names()
-    const logs = names
-      .flatMap((name) => this.findKept(name) ?? parseLogName(name) ?? [])
-      .filter(({ name, topicId }) => isTopicId(topicId) || !this.isForeign(name))
+    const logs: LogName[] = []
+    const aside: LogName[] = []
+    await visitAll(names, (name) => {
+      const log = (this.#logs.size > 0 ? this.findKept(name) : undefined) ?? parseLogName(name)
+      if (log === undefined || (!isTopicId(log.topicId) && this.isForeign(name))) return
+      logs.push(log)
+      if (log.kind !== undefined) aside.push(log)
+    })
     this.#logs.clear()
-    for (const log of logs.toSorted((a, b) => a.number - b.number)) if (log.kind !== undefined) this.#add(log)
+    for (const log of aside.toSorted((a, b) => a.number - b.number)) this.#add(log)
     return logs
   }
 

@@ -48,22 +48,23 @@ export const noProducers: ProducerSnapshot = { ...noTransactions, producers: non
 /** The sequence numbers, epochs and transactions of a partition's producers. Every replica derives them from its own log. */
 export class ProducerStates {
   readonly transactions: Transactions
-  /** Least recently updated first. */
-  readonly #entries: Map<number, ProducerEntry>
+  /** Least recently updated first. Absent while there is none. */
+  #entries: Map<number, ProducerEntry> | undefined
   /** For unknown producers, the batch that was rejected once and is accepted when it is retried. */
   #challenged: Map<number, Pick<Sequenced, 'baseSequence' | 'producerEpoch'>> | undefined
   /** A token proves that its producer has had no marker of version 1 since it was created. */
   #tokens: Map<number, { usedMs: number }> | undefined
 
   constructor(snapshot: ProducerSnapshot = noProducers) {
-    this.#entries = new Map(snapshot.producers.map((entry) => [entry.producerId, entry]))
+    if (snapshot.producers.length > 0)
+      this.#entries = new Map(snapshot.producers.map((entry) => [entry.producerId, entry]))
     this.transactions = new Transactions(snapshot)
   }
 
   /** Implements `Replicas.verificationFor`. */
   verification(producerId: number, producerEpoch: number, wallTimeMs: number): PartitionResult<Verification> {
     const open = this.transactions.open.get(producerId)
-    const entry = this.#entries.get(producerId)
+    const entry = this.#entries?.get(producerId)
     const epoch = epochOf(entry, open)
     if (producerEpoch < epoch) return staleEpoch(producerId, producerEpoch, epoch)
     const coordinatorEpoch = entry?.markers.at(-1)?.coordinatorEpoch ?? -1
@@ -88,7 +89,7 @@ export class ProducerStates {
   check(batch: Sequenced, transaction?: TransactionalAppend): ProducerBatch | PartitionFailure | undefined {
     const { producerId, producerEpoch, baseSequence } = batch
     if (producerId < 0) return undefined
-    const entry = this.#entries.get(producerId)
+    const entry = this.#entries?.get(producerId)
     const open = this.transactions.open.get(producerId)
     const epoch = epochOf(entry, open)
     if (producerEpoch < epoch) return staleEpoch(producerId, producerEpoch, epoch)
@@ -110,7 +111,7 @@ export class ProducerStates {
   /** Returns why a leader must not append a marker, if it must not. */
   checkMarker(marker: ProducerMarker, version: 1 | 2): PartitionFailure | undefined {
     const { producerId, producerEpoch, coordinatorEpoch } = marker
-    const entry = this.#entries.get(producerId)
+    const entry = this.#entries?.get(producerId)
     const open = this.transactions.open.get(producerId)
     const epoch = epochOf(entry, open)
     if (producerEpoch < epoch) return staleEpoch(producerId, producerEpoch, epoch)
@@ -132,7 +133,7 @@ export class ProducerStates {
   record(header: BatchHeader, baseOffset: Offset, wallTimeMs: number, marker?: Marker): void {
     const { producerId, producerEpoch, baseSequence, lastOffsetDelta, maxTimestamp } = header
     if (producerId < 0) return
-    const entry = this.#entries.get(producerId)
+    const entry = this.#entries?.get(producerId)
     let batches = entry?.batches ?? none
     let markers = entry?.markers ?? none
     if (marker === undefined) {
@@ -147,7 +148,7 @@ export class ProducerStates {
     }
     this.#challenged?.delete(producerId)
     const updated = { producerId, updatedMs: wallTimeMs, batches, markers }
-    setNewest(this.#entries, producerId, updated, this.transactions.open)
+    setNewest((this.#entries ??= new Map()), producerId, updated, this.transactions.open)
   }
 
   /** Remembers a batch that was read from the log. */
@@ -158,33 +159,35 @@ export class ProducerStates {
 
   /** Whether the state depends on a batch. Compaction keeps its header, so that a new replica derives the same state. */
   remembers({ producerId, baseOffset }: BatchHeader): boolean {
-    const entry = this.#entries.get(producerId)
+    const entry = this.#entries?.get(producerId)
     if (entry?.markers.at(-1)?.offset === baseOffset) return true
     return entry?.batches.some((batch) => batch.baseOffset === baseOffset) === true
   }
 
   /** The state of a log that ends at `endOffset`. */
   before(endOffset: Offset): ProducerSnapshot {
-    const producers = Array.from(this.#entries.values(), (entry) => ({
+    const producers = Array.from(this.#entries?.values() ?? none, (entry) => ({
       ...entry,
       batches: entry.batches.filter(({ baseOffset }) => baseOffset < endOffset),
       markers: entry.markers.length === 0 ? none : entry.markers.filter(({ offset }) => offset < endOffset),
     })).filter(({ batches, markers }) => batches.length + markers.length > 0)
-    return { ...this.transactions.before(endOffset), producers }
+    const { transactions, aborts, indexedOffset, markerEndOffset } = this.transactions.before(endOffset)
+    return { transactions, aborts, indexedOffset, markerEndOffset, producers }
   }
 
   /** Forgets the producers without an open transaction that have been idle since `wallTimeMs`. */
   expire(wallTimeMs: number): void {
-    for (const { producerId, updatedMs } of this.#entries.values())
-      if (updatedMs < wallTimeMs && !this.transactions.open.has(producerId)) this.#entries.delete(producerId)
+    for (const { producerId, updatedMs } of this.#entries?.values() ?? none)
+      if (updatedMs < wallTimeMs && !this.transactions.open.has(producerId)) this.#entries!.delete(producerId)
+    if (this.#entries?.size === 0) this.#entries = undefined
     for (const [producerId, { usedMs }] of this.#tokens ?? none)
       if (usedMs < wallTimeMs) this.#tokens?.delete(producerId)
   }
 
   describe(): ProducerStatus[] {
     const { open } = this.transactions
-    return Array.from(new Set([...this.#entries.keys(), ...open.keys()]), (producerId) =>
-      statusOf(producerId, this.#entries.get(producerId), open.get(producerId)),
+    return Array.from(new Set([...(this.#entries?.keys() ?? none), ...open.keys()]), (producerId) =>
+      statusOf(producerId, this.#entries?.get(producerId), open.get(producerId)),
     )
   }
 

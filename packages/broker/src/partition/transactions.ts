@@ -31,6 +31,8 @@ export interface TransactionSnapshot {
   readonly markerEndOffset: Offset
 }
 
+const noneOpen: ReadonlyMap<number, Transaction> = new Map()
+
 export const noTransactions: TransactionSnapshot = {
   transactions: [],
   aborts: [],
@@ -46,8 +48,8 @@ export class Transactions {
   aborts: Abort[]
   indexedOffset: Offset
   markerEndOffset: Offset
-  /** By producer id, ordered by first offset. */
-  readonly #open = new Map<number, Transaction>()
+  /** By producer id, ordered by first offset. Absent until the first transaction. */
+  #open: Map<number, Transaction> | undefined
   #unstable: Transaction[]
   /** The first marker among `#unstable`. */
   #firstMarkerOffset = Infinity
@@ -58,17 +60,18 @@ export class Transactions {
     this.markerEndOffset = markerEndOffset
     this.#unstable = transactions.map((transaction) => ({ ...transaction }))
     for (const transaction of this.#unstable)
-      if (transaction.markerOffset < 0) this.#open.set(transaction.producerId, transaction)
+      if (transaction.markerOffset < 0) (this.#open ??= new Map()).set(transaction.producerId, transaction)
       else this.#firstMarkerOffset = Math.min(this.#firstMarkerOffset, transaction.markerOffset)
   }
 
   /** The open transactions by producer id, oldest first. */
   get open(): ReadonlyMap<number, Readonly<Transaction>> {
-    return this.#open
+    return this.#open ?? noneOpen
   }
 
   /** Opens a transaction, unless its producer has one. */
   begin(producerId: number, producerEpoch: number, firstOffset: Offset, startedMs: number): void {
+    this.#open ??= new Map()
     if (this.#open.has(producerId)) return
     const transaction = { producerId, producerEpoch, firstOffset, startedMs, markerOffset: -1 }
     this.#open.set(producerId, transaction)
@@ -77,13 +80,13 @@ export class Transactions {
 
   end(producerId: number, markerOffset: Offset, isCommit: boolean): void {
     this.markerEndOffset = markerOffset + 1
-    const transaction = this.#open.get(producerId)
+    const transaction = this.#open?.get(producerId)
     if (transaction === undefined) return
-    this.#open.delete(producerId)
+    this.#open!.delete(producerId)
     transaction.markerOffset = markerOffset
     this.#firstMarkerOffset = Math.min(this.#firstMarkerOffset, markerOffset)
     if (isCommit) return
-    const stableOffset = this.#open.values().next().value?.firstOffset ?? markerOffset + 1
+    const stableOffset = this.open.values().next().value?.firstOffset ?? markerOffset + 1
     this.aborts.push({ producerId, firstOffset: transaction.firstOffset, markerOffset, stableOffset })
   }
 

@@ -27,6 +27,12 @@ export class LeadershipWatches {
     return () => void this.#watches.delete(watch)
   }
 
+  /** Refreshes every watched topic. */
+  refreshTopics(replicasOf: (topicName: string) => Iterable<Replica>): void {
+    // The metadata may already lack a topic that is still led.
+    for (const { topicName, led } of this.#watches) this.refresh([...replicasOf(topicName), ...led.keys()])
+  }
+
   /** Reports the differences between `replicas` and what the listeners know. */
   refresh(replicas: Iterable<Replica>): void {
     if (this.#watches.size === 0) return

@@ -33,9 +33,9 @@ export interface LogContext {
 /** How a log tells its replica what has happened. */
 export interface LogListener {
   /** A change has ended. */
-  readonly onChange: () => void
+  review(): void
   /** The log has lost data, and takes no more changes. Called at most once. */
-  readonly onDamage: (error: unknown) => void
+  logDamaged(error: unknown): void
 }
 
 /** Bounds what must be replayed after a crash. */
@@ -147,13 +147,15 @@ export class ReplicaLog {
   load(): Promise<boolean> {
     this.exists = true
     return this.#change(async (log) => {
-      const checkpoint = (this.#saved = decodeCheckpoint(log.checkpoint))
+      const checkpoint = decodeCheckpoint(log.checkpoint)
+      const { offset, highWatermark, cleaner, indexedOffset } = checkpoint
+      this.#saved = { offset, highWatermark, cleaner }
       requireReach(this.#name, log, checkpoint)
       this.producers = new ProducerStates(checkpoint)
-      this.cleaner = checkpoint.cleaner
+      this.cleaner = cleaner
       this.nextOffset = this.endOffset = log.endOffset
-      this.highWatermark = Math.max(log.startOffset, checkpoint.highWatermark)
-      await this.derived.load(checkpoint)
+      this.highWatermark = Math.max(log.startOffset, highWatermark)
+      if (offset < log.endOffset || indexedOffset > 0) await this.derived.load(checkpoint)
     })
   }
 
@@ -244,7 +246,7 @@ export class ReplicaLog {
         if (this.#saved.offset < offset) await this.#save((checkpoint) => log.write({ checkpoint }))
         await log.setStartOffset(offset)
       }
-      await this.derived.trim(this.producers)
+      await this.#trim()
     })
   }
 
@@ -271,7 +273,7 @@ export class ReplicaLog {
 
   /** Writes a checkpoint if the last one is out of date. */
   async checkpoint(): Promise<boolean> {
-    return this.#isSaved || this.#change((log) => this.#save((checkpoint) => log.write({ checkpoint })))
+    return this.isSaved || this.#change((log) => this.#save((checkpoint) => log.write({ checkpoint })))
   }
 
   /**
@@ -279,7 +281,7 @@ export class ReplicaLog {
    * less often. Until then the log itself records the changes, and they are replayed after a crash.
    */
   async checkpointIfWorthwhile(): Promise<void> {
-    if (this.#isSaved) return
+    if (this.isSaved) return
     this.#checkpointCredit += checkpointBytesPerInterval
     const isPaidFor = this.#checkpointCredit >= (this.#stored?.checkpoint?.length ?? 0)
     if (isPaidFor || this.#saved.cleaner.cleanOffset !== this.cleaner.cleanOffset) await this.checkpoint()
@@ -292,7 +294,8 @@ export class ReplicaLog {
     await (this.#closing ??= Promise.all([this.#stored?.close(), this.#derived?.close()]))
   }
 
-  get #isSaved(): boolean {
+  /** Whether its checkpoint is up to date. */
+  get isSaved(): boolean {
     const { offset, highWatermark, cleaner } = this.#saved
     return offset === this.endOffset && highWatermark === this.highWatermark && cleaner === this.cleaner
   }
@@ -318,10 +321,17 @@ export class ReplicaLog {
     void this.checkpoint()
   }
 
+  /** A log that has never had a marker needs no derived state. */
+  async #trim(): Promise<void> {
+    const { markerEndOffset, indexedOffset, aborts } = this.producers.transactions
+    if (this.#derived !== undefined || markerEndOffset + indexedOffset + aborts.length > 0)
+      await this.derived.trim(this.producers)
+  }
+
   async #save(write: (checkpoint: Uint8Array) => Promise<void>): Promise<void> {
-    await this.derived.trim(this.producers)
+    await this.#trim()
     const saved = { offset: this.endOffset, highWatermark: this.highWatermark, cleaner: this.cleaner }
-    await write(encodeCheckpoint({ ...this.producers.before(saved.offset), ...saved }))
+    await write(encodeCheckpoint(Object.assign(this.producers.before(saved.offset), saved)))
     this.#saved = saved
     this.#checkpointCredit = 0
   }
@@ -352,7 +362,7 @@ export class ReplicaLog {
       const isDone = !this.#isClosed && (await this.#attempt(task))
       if (!isDone) this.#rollBack()
       if (this.#queue === result) this.#queue = undefined
-      this.#listener.onChange()
+      this.#listener.review()
       return isDone
     })
     return (this.#queue = result)
@@ -385,7 +395,7 @@ export class ReplicaLog {
   #damaged(error: unknown): void {
     if (this.#isClosed) return
     this.#isClosed = this.exists = true
-    this.#listener.onDamage(error)
+    this.#listener.logDamaged(error)
   }
 
   /** Takes back the offsets and sequence numbers of the appends that are not durable. */

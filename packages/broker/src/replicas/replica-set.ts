@@ -4,6 +4,8 @@ import { directoryOf, type LocalPartition, partitionKey } from '../delta-applier
 import type { DeltaPublisher, LocalChanges } from '../delta-applier/publisher.ts'
 import { type TopicConfig, topicConfig } from '../partition/topic-config.ts'
 import type { LogKind, LogName } from '../partition/log-name.ts'
+import { forEach, visitAll } from '../serial.ts'
+import { ReplicaIndex } from './replica-index.ts'
 import { Replica, type ReplicaContext } from './replica.ts'
 
 /** Logs that are loaded or deleted at once. */
@@ -26,7 +28,7 @@ interface Failures {
 }
 
 /** What a {@link ReplicaSet} needs beside the context of its replicas. */
-export interface ReplicaSetContext extends Omit<ReplicaContext, 'configOf'> {
+export interface ReplicaSetContext extends Omit<ReplicaContext, 'configOf' | 'onReviewed'> {
   readonly failures: Failures
   /** The offset at which the metadata resumed after its last restore or recovery. */
   readonly restoredAt: () => number
@@ -37,6 +39,7 @@ export class ReplicaSet implements DeltaPublisher {
   readonly name = 'replicas'
   /** The metadata that was published last. */
   image: ControllerImage = emptyImage()
+  readonly index = new ReplicaIndex()
   readonly #context: ReplicaContext & ReplicaSetContext
   readonly #replicas = new Map<string, Replica>()
   readonly #configs = new Map<string, TopicConfig>()
@@ -44,7 +47,11 @@ export class ReplicaSet implements DeltaPublisher {
   #offset = 0
 
   constructor(context: ReplicaSetContext) {
-    this.#context = { ...context, configOf: (topicName) => this.#configOf(topicName) }
+    this.#context = {
+      ...context,
+      configOf: (topicName) => this.#configOf(topicName),
+      onReviewed: (replica) => this.index.update(replica),
+    }
   }
 
   get(key: string): Replica | undefined {
@@ -53,6 +60,15 @@ export class ReplicaSet implements DeltaPublisher {
 
   values(): Iterable<Replica> {
     return this.#replicas.values()
+  }
+
+  *ofTopic(name: string): Generator<Replica> {
+    const { topics, partitions } = this.image
+    for (const { topicId } of topics.where({ name }))
+      for (const { partitionId } of partitions.rows.of(topicId)) {
+        const replica = this.get(partitionKey(topicId, partitionId))
+        if (replica !== undefined) yield replica
+      }
   }
 
   async publish(changes: LocalChanges, { signal }: { readonly signal: AbortSignal }): Promise<void> {
@@ -81,6 +97,8 @@ export class ReplicaSet implements DeltaPublisher {
     const review = (replica: Replica): void => {
       const { isr, replicas } = replica.partition
       if (replica.leader !== undefined && (isr.length < replicas.length || isr.some(isAway))) replica.review()
+      // Its topic may have become compacted.
+      else this.index.update(replica)
     }
     return inTurns(this.#replicas.values(), review, { clock, signal })
   }
@@ -88,7 +106,7 @@ export class ReplicaSet implements DeltaPublisher {
   /** Fails the waiting requests, saves the checkpoints and closes the logs. */
   async close(): Promise<void> {
     const replicas = [...this.#replicas.values()]
-    for (const replica of replicas) replica.retire()
+    await visitAll(replicas, (replica) => replica.retire())
     const close = async (replica: Replica): Promise<void> => {
       await replica.log.busy
       await replica.log.checkpoint()
@@ -186,8 +204,7 @@ export class ReplicaSet implements DeltaPublisher {
   ): Promise<void> {
     const attempt = (item: Item): Promise<unknown> =>
       task(item).catch((error: unknown) => this.#context.onFailure(item.key, error))
-    for (let from = 0; from < items.length; from += atOnce)
-      await Promise.all(items.slice(from, from + atOnce).map(attempt))
+    await forEach(items, atOnce, attempt)
   }
 
   #configOf(topicName: string): TopicConfig {

@@ -20,6 +20,8 @@ export interface ReplicaContext
   readonly onDamage: (replica: Replica, error: unknown) => void
   /** The replica has a new ISR change for the controller. */
   readonly onProposal: (replica: Replica) => void
+  /** The replica's role or log may have changed. */
+  readonly onReviewed: (replica: Replica) => void
   /** The replica must be reviewed again as time passes. */
   readonly onUnsettled: (replica: Replica) => void
 }
@@ -61,6 +63,10 @@ export class Replica {
     return this.#context.configOf(this.partition.topicName)
   }
 
+  get hasRole(): boolean {
+    return this.leader !== undefined || this.following !== undefined
+  }
+
   /** Whether the controller waits to compare its log with those of the other replicas. */
   get isHeld(): boolean {
     return directoryOf(this.partition, this.#context.brokerId) === OfflineDirectory.held
@@ -87,10 +93,11 @@ export class Replica {
 
   /** Continues with an empty log. The previous one must be closed. */
   renewLog(): ReplicaLog {
-    return (this.log = new ReplicaLog(this.key, this.#context, {
-      onChange: () => this.review(),
-      onDamage: (error) => this.#context.onDamage(this, error),
-    }))
+    return (this.log = new ReplicaLog(this.key, this.#context, this))
+  }
+
+  logDamaged(error: unknown): void {
+    this.#context.onDamage(this, error)
   }
 
   /** Calls `watcher` whenever the role or an offset may have changed, until {@link Replica.unwatch}. */
@@ -157,7 +164,7 @@ export class Replica {
   /** Gives up its role. Waiting requests fail. */
   resign(): void {
     this.#roleChanges++
-    if (this.leader === undefined && this.following === undefined) return
+    if (!this.hasRole) return
     this.leader = this.following = undefined
     this.log.producers.invalidateTokens()
     this.review()
@@ -180,6 +187,7 @@ export class Replica {
       if (deletes && retentionBytes < Infinity) log.limitSize(retentionBytes)
       if (!leader.isSettled(isAway)) onUnsettled(this)
     }
+    this.#context.onReviewed(this)
     if (this.#watchers !== undefined) for (const watcher of this.#watchers) watcher()
   }
 

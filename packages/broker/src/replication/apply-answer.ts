@@ -126,6 +126,7 @@ async function appendRecords(replica: Replica, answer: Answer): Promise<boolean>
   log.highWatermark = Math.max(log.highWatermark, Math.min(answer.highWatermark, log.endOffset))
   log.replicatedOffset = Math.max(0, Math.min(answer.replicatedOffset, log.highWatermark))
   log.compactedOffset = Math.max(log.compactedOffset, answer.compactedOffset)
+  replica.review()
   if (answer.logStartOffset > log.startOffset) await log.deleteBefore(answer.logStartOffset)
   return log.rollbacks === rollbacks
 }

@@ -3,7 +3,7 @@ import type { Change, ChangeReader } from '@quorate/store'
 import type { ControllerChannel } from '../controller-channel.ts'
 import { directoryOf, isOffline, type Partition, partitionKey } from '../delta-applier/local-partitions.ts'
 import type { OfflineReplicas } from '../failures/local-failures.ts'
-import { Serial } from '../serial.ts'
+import { Serial, visitAll } from '../serial.ts'
 import type { PartitionTable } from './partition-table.ts'
 
 /** Options of {@link DirectoryAssignments}. */
@@ -66,7 +66,7 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
     // The registration will arrive as a later change.
     if (brokerEpoch === undefined) return
     await this.#assign(brokerEpoch, this.#returned)
-    const assignments = this.#assignments()
+    const assignments = await this.#assignments()
     this.#returned = assignments.filter(
       ({ partition, directory }) =>
         partition.leader < 0 && isOffline(directoryOf(partition, brokerId)) && !isOffline(directory),
@@ -76,18 +76,21 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
     this.#returned = []
   }
 
-  #assignments(): Assignment[] {
+  async #assignments(): Promise<Assignment[]> {
     const { brokerId, logDirs, offline, partitions } = this.#options
     const assignments = new Map<string, Assignment>()
-    for (const { topicId, partitionId } of [...partitions.misplaced, ...(offline?.candidates() ?? [])]) {
-      const partition = partitions.get(topicId, partitionId)
-      if (partition === undefined) continue
-      const { directory: wanted, onReported } = offline?.wanted(partition) ?? { directory: 'online' }
-      const isPlaced = wanted === 'online' && logDirs.includes(directoryOf(partition, brokerId) ?? '')
-      if (wanted === undefined || isPlaced) continue
-      const directory = wanted === 'online' ? logDirs[partitionId % logDirs.length]! : wanted
-      assignments.set(partitionKey(topicId, partitionId), { partition, directory, onReported })
-    }
+    await visitAll(
+      [...partitions.misplaced, ...(offline?.candidates() ?? [])],
+      ({ topicId, partitionId }) => {
+        const partition = partitions.get(topicId, partitionId)
+        if (partition === undefined) return
+        const { directory: wanted, onReported } = offline?.wanted(partition) ?? { directory: 'online' }
+        const isPlaced = wanted === 'online' && logDirs.includes(directoryOf(partition, brokerId) ?? '')
+        if (wanted === undefined || isPlaced) return
+        const directory = wanted === 'online' ? logDirs[partitionId % logDirs.length]! : wanted
+        assignments.set(partitionKey(topicId, partitionId), { partition, directory, onReported })
+      },
+    )
     return [...assignments.values()]
   }
 

@@ -4,6 +4,7 @@ import { divergence, type EpochEnding } from '../partition/divergence.ts'
 import type { LeaderState } from '../partition/leader-state.ts'
 import { endOfTurn } from '../replicas/replica-log.ts'
 import type { Replica } from '../replicas/replica.ts'
+import { visitAll } from '../serial.ts'
 import { payloadBytes, sliceBatches } from '../storage/batch-list.ts'
 import { AnswerQueue, type OpenResponse, type SizedAnswer } from './answer-queue.ts'
 import {
@@ -57,6 +58,7 @@ export class FetchSession {
   /** Subscriptions whose only news is the high watermark or an offset for cleanup. They are answered once per wait time. */
   readonly #stale = new Set<Subscription>()
   #refreshedMs: number
+  #isClosed = false
   /** Ends the wait of the one request that is held. */
   #release: Cancel | undefined
 
@@ -99,7 +101,10 @@ export class FetchSession {
   }
 
   close(): void {
-    for (const subscription of this.#subscriptions.values()) this.#remove(subscription)
+    this.#isClosed = true
+    this.#ready.clear()
+    this.#stale.clear()
+    void visitAll(this.#subscriptions.values(), (subscription) => this.#remove(subscription))
     this.#early.clear()
     this.#release?.()
   }
@@ -119,7 +124,7 @@ export class FetchSession {
       return this.#postpone(key, position)
     const diverging = divergence(replica.log, leader.epochStartOffset, position)
     const subscription = { position, replica, leader, diverging, watcher: () => this.#classify(subscription) }
-    this.#subscriptions.set(key, subscription)
+    this.#subscriptions.set(replica.key, subscription)
     replica.watch(subscription.watcher)
     if (diverging === undefined) {
       const { fetchOffset, logStartOffset, cleanOffset } = position
@@ -140,6 +145,7 @@ export class FetchSession {
   }
 
   #classify(subscription: Subscription): void {
+    if (this.#isClosed) return this.#remove(subscription)
     const { position, replica, leader, diverging } = subscription
     const { log } = replica
     if (replica.leader !== leader) {
@@ -269,7 +275,7 @@ export class FetchSession {
       // A follower that stays below the response's high watermark waits for its own throttle, which producers must not do.
       const endOffset = batches.length > 0 ? nextOffset(batches.at(-1)!) : highWatermark
       if (endOffset < highWatermark && replica.awaits(this.#brokerId)) common.highWatermark = endOffset
-      return { answer: { ...common, kind, records }, bytes }
+      return { answer: Object.assign(common, { kind, records }), bytes }
     } catch (err) {
       if (replica.leader !== undefined && fetchOffset >= log.startOffset)
         this.#context.logger.error({ err, partition: replica.name }, 'cannot read the log of a partition')
