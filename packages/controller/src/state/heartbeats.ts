@@ -30,6 +30,8 @@ export interface Heard {
   readonly shutdownOffset: number | undefined
   /** It has asked to be fenced or to shut down, while no other broker was overdue. */
   readonly isHandingOver?: boolean
+  /** When the heartbeat arrived that is moving its leaderships. */
+  readonly movingSinceMs?: number | undefined
 }
 
 /** Heartbeats by broker id. They are not logged: a thousand brokers would write five hundred records a second. */

@@ -5,6 +5,7 @@ import { type Cluster, cluster } from '../../state/cluster.ts'
 import type { Settings } from '../settings.ts'
 import type { Broker } from '../../state/brokers.ts'
 import { type Heard, heartbeats } from '../../state/heartbeats.ts'
+import { sweeping } from '../../state/sweeps.ts'
 import { goOn, sweep } from './sweep.ts'
 
 const request = {
@@ -29,7 +30,7 @@ type State = 'fenced' | 'unfenced' | 'leaving' | 'gone'
  */
 export const heartbeat = ({ partitionsInTurn, sessionTimeoutMs }: Settings) =>
   command(
-    { ...cluster, heartbeats },
+    { ...cluster, heartbeats, sweeping },
     request,
     (tx, asked, at) => {
       const { brokerId, brokerEpoch, currentMetadataOffset } = asked
@@ -45,7 +46,16 @@ export const heartbeat = ({ partitionsInTurn, sessionTimeoutMs }: Settings) =>
       tx.heartbeats.set(brokerId, heard)
       // Later leaders must not count that missed time.
       tx.silences.delete(brokerId)
-      if (goOn(tx, brokerId, partitionsInTurn)) return again
+      const isCaughtUp = currentMetadataOffset >= broker.registeredAt
+      if (goOn(tx, brokerId, partitionsInTurn)) {
+        if (broker.fenced || !broker.inControlledShutdown || asked.offlineLogDirs.length > 0) return again
+        const { movingSinceMs = at.up } = heard
+        tx.heartbeats.set(brokerId, { ...heard, movingSinceMs })
+        if (at.up - movingSinceMs < sessionTimeoutMs / 4) return again
+        // Without a response its session would expire, and it would stop while it still leads.
+        tx.sweeping.own.add(brokerId)
+        return { isCaughtUp, isFenced: false, shouldShutDown: false }
+      }
       const failed = broker.logDirs.filter((id) => asked.offlineLogDirs.includes(id))
       if (failed.length > 0) {
         const logDirs = broker.logDirs.filter((id) => !failed.includes(id))
@@ -71,9 +81,10 @@ export const heartbeat = ({ partitionsInTurn, sessionTimeoutMs }: Settings) =>
         ...heard,
         readOffset: isSwept || failed.length > 0 || next !== state ? -1 : currentMetadataOffset,
         shutdownOffset: isFenced ? undefined : shutdownOffset,
+        movingSinceMs: undefined,
       })
       return {
-        isCaughtUp: currentMetadataOffset >= broker.registeredAt,
+        isCaughtUp,
         isFenced,
         shouldShutDown: next === 'gone',
       }

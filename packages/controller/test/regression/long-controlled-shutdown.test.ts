@@ -1,0 +1,19 @@
+// A broker got no response until all its partitions were updated. Its session expired, and it stopped while it still led.
+import t from 'tap'
+import { TestCluster } from '../plane/cluster.ts'
+
+t.test('a broker keeps getting heartbeat responses while its leaderships move', async (t) => {
+  const cluster = new TestCluster({ partitionsInTurn: 1 })
+  for (const name of 'abcdefgh') cluster.create(name, [[1, 2, 3]])
+  const step = () => cluster.turn('heartbeat', cluster.heartbeat(1, { wantShutDown: true }))
+  const led = () => cluster.image.partitions.rows.leaderships(1)
+  t.strictSame([step().again, step().again], [true, true])
+  cluster.upMs += 2_250
+  for (const _ of [1, 2]) t.has(step(), { again: false, answer: { isFenced: false, shouldShutDown: false } })
+  t.equal(led(), 4)
+  cluster.run('fenceSilentBrokers')
+  t.equal(led(), 0, 'the controller continues without the broker')
+  t.has(step().answer, { shouldShutDown: false }, 'the others have not seen that')
+  for (const id of [2, 3]) cluster.beat(id)
+  t.has(cluster.beat(1, { wantShutDown: true }), { shouldShutDown: true })
+})
