@@ -38,7 +38,7 @@ import { WriteBuffer } from './replicas/write-buffer.ts'
 import { Coordinators } from './replication/coordinator-link.ts'
 import { FetchSessions } from './replication/fetch-sessions.ts'
 import type { IsrProposer } from './replication/in-sync-sets.ts'
-import { isActive } from './replication/isr-proposal.ts'
+import { isActive, isAway } from './replication/isr-proposal.ts'
 import type { PeerAddress } from './replication/peer-clients.ts'
 import { ReplicaFetchers } from './replication/replica-fetchers.ts'
 import { withIndexLogs } from './storage/index-logs.ts'
@@ -68,7 +68,7 @@ export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions
   readonly logger: Logger
 }
 
-/** The longest time between two reviews of a leader whose ISR may have to change. */
+/** The longest time by which a leader's review follows its deadline. */
 const reviewIntervalMs = 250
 /** Enough to keep the thread pool busy. */
 const concurrentReads = 4
@@ -82,6 +82,7 @@ export class ReplicaManager {
   readonly #options: ReplicaManagerOptions
   readonly #closing = new AbortController()
   readonly #set: ReplicaSet
+  readonly #reviews: LeaderReviews
   readonly #waits: Waits
   readonly #watches: LeadershipWatches
   readonly #fetchers: ReplicaFetchers
@@ -128,18 +129,19 @@ export class ReplicaManager {
       wallTime: () => clock.wallTime(),
       buffer: (bytes) => buffer.add(bytes),
       isEligible: (id, epoch) => isActive(set.image, id) && set.image.brokers.get(id)?.brokerEpoch === epoch,
-      isAway: (id) => !isActive(set.image, id),
+      isAway: (id) => isAway(set.image, id),
       onWritten: () => failures.disk.written(),
       onDiskFull: () => failures.disk.refused(),
       onDamage: (replica, error) => failures.repairs.begin(replica, error),
       onFailure,
       onRoleChange: (replica) => this.#roleChanged(replica),
       onProposal: ({ partition }) => options.onProposal(partition),
-      onUnsettled: (replica) => reviews.add(replica),
+      onDeadline: (replica, deadlineMs) => reviews.add(replica, deadlineMs),
     })
     this.#options = options
     this.failures = failures
     this.#set = set
+    this.#reviews = reviews
     this.#waits = new Waits(clock, options.maxWaitingRequests)
     this.#watches = new LeadershipWatches(isServing, fail)
     this.sessions = new FetchSessions(
@@ -217,7 +219,9 @@ export class ReplicaManager {
       read: async (change, { signal }) => {
         const { rows, reset } = change
         warnOfInvalidConfigs(change, this.#options.brokerId, this.#options.logger)
-        if (reset || Array.from(rows.brokers).length > 0) await this.#set.reviewLeaders(signal)
+        const hasSweepEnded = Array.from(rows.sweeps).some(({ after }) => after === undefined)
+        if (reset || hasSweepEnded || Array.from(rows.brokers).length > 0)
+          await this.#set.reviewLeaders(signal)
       },
     }
   }
@@ -229,7 +233,12 @@ export class ReplicaManager {
         const change = this.#find({ topicId, partitionId })?.leader?.proposal
         return change && { topicId, partitionId, ...change }
       },
-      rejected: (proposal) => this.#find(proposal)?.leader?.rejected(proposal),
+      rejected: (proposal) => {
+        const replica = this.#find(proposal)
+        if (replica?.leader === undefined) return
+        replica.leader.rejected(proposal)
+        this.#reviews.add(replica, -Infinity)
+      },
     }
   }
 
@@ -337,6 +346,7 @@ export class ReplicaManager {
   }
 
   #roleChanged(replica: Replica): void {
+    if (replica.leader === undefined) this.#reviews.remove(replica)
     this.#fetchers.replicaChanged(replica)
     this.sessions.replicaChanged(replica)
     this.#watches.refresh([replica])

@@ -96,15 +96,13 @@ export class LeaderState {
     return this.#proposal
   }
 
-  /** Whether only an event, such as the return of a broker that is away, and not the passing of time, can lead to another decision. */
-  isSettled(isAway: (brokerId: number) => boolean): boolean {
-    const { isr, replicas, leaderRecoveryState } = this.#partition
-    if (leaderRecoveryState !== 0 || this.#proposal !== undefined) return false
-    for (const brokerId of replicas) {
-      const endOffset = this.#followers.get(brokerId)?.endOffset ?? this.#endOffset
-      if (isr.includes(brokerId) ? endOffset !== this.#endOffset : !isAway(brokerId)) return false
-    }
-    return true
+  /** When a lagging follower stops counting as keeping up, or `Infinity`. Until then, only an event can lead to another decision. */
+  deadlineMs(facts: LeaderFacts): number {
+    let deadlineMs = Infinity
+    for (const follower of this.#followers.values())
+      if (follower.endOffset !== this.#endOffset && this.#isKeepingUp(follower, facts))
+        deadlineMs = Math.min(deadlineMs, follower.caughtUpMs + facts.maxLagMs)
+    return deadlineMs
   }
 
   hasFollower(brokerId: number): boolean {

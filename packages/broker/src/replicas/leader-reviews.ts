@@ -2,13 +2,13 @@ import { type Clock, sleep } from '@quorate/base'
 import { inTurns } from '../delta-applier/in-turns.ts'
 import type { Replica } from './replica.ts'
 
-/** Reviews, at intervals, the leaders that have a follower which lags, or is active outside the ISR. Settled leaders cost nothing. */
+/** Reviews each leader within an interval after its deadline. A leader without one costs nothing. */
 export class LeaderReviews {
   readonly #clock: Clock
   readonly #intervalMs: number
   readonly #signal: AbortSignal
   readonly #onError: (error: unknown) => void
-  #unsettled = new Set<Replica>()
+  readonly #deadlines = new Map<Replica, number>()
   #isRunning = false
 
   constructor(clock: Clock, intervalMs: number, signal: AbortSignal, onError: (error: unknown) => void) {
@@ -18,19 +18,28 @@ export class LeaderReviews {
     this.#onError = onError
   }
 
-  add(replica: Replica): void {
-    this.#unsettled.add(replica)
+  /** An earlier deadline stays, because its review finds the next. */
+  add(replica: Replica, deadlineMs: number): void {
+    if (deadlineMs < (this.#deadlines.get(replica) ?? Infinity)) this.#deadlines.set(replica, deadlineMs)
     if (!this.#isRunning) void this.#run()
+  }
+
+  remove(replica: Replica): void {
+    this.#deadlines.delete(replica)
   }
 
   async #run(): Promise<void> {
     const turns = { clock: this.#clock, signal: this.#signal }
     this.#isRunning = true
     try {
-      while (this.#unsettled.size > 0) {
+      while (this.#deadlines.size > 0) {
         await sleep(turns.clock, this.#intervalMs, turns.signal)
-        const due = this.#unsettled
-        this.#unsettled = new Set()
+        const nowMs = turns.clock.now()
+        const due: Replica[] = []
+        const select = ([replica, deadlineMs]: [Replica, number]): void => {
+          if (deadlineMs <= nowMs && this.#deadlines.delete(replica)) due.push(replica)
+        }
+        await inTurns(this.#deadlines, select, turns)
         await inTurns(due, (replica) => replica.review(), turns)
       }
       this.#isRunning = false

@@ -22,8 +22,8 @@ export interface ReplicaContext
   readonly onProposal: (replica: Replica) => void
   /** The replica's role or log may have changed. */
   readonly onReviewed: (replica: Replica) => void
-  /** The replica must be reviewed again as time passes. */
-  readonly onUnsettled: (replica: Replica) => void
+  /** The replica must be reviewed again at this time. */
+  readonly onDeadline: (replica: Replica, deadlineMs: number) => void
 }
 
 /** One partition on this broker: connects its log with its role, and tells waiting requests when either changes. */
@@ -175,7 +175,7 @@ export class Replica {
   review(): void {
     const { leader, log } = this
     if (leader !== undefined) {
-      const { isAway, onProposal, onUnsettled } = this.#context
+      const { onProposal, onDeadline } = this.#context
       const { config } = this
       const { compacts, deletes, retentionBytes } = config
       const facts = this.#facts(config)
@@ -185,7 +185,8 @@ export class Replica {
       log.replicatedOffset = compacts ? leader.replicatedOffset : 0
       log.compactedOffset = compacts ? leader.compactedOffset(log.cleaner.cleanOffset) : 0
       if (deletes && retentionBytes < Infinity) log.limitSize(retentionBytes)
-      if (!leader.isSettled(isAway)) onUnsettled(this)
+      const deadlineMs = leader.deadlineMs(facts)
+      if (deadlineMs < Infinity) onDeadline(this, deadlineMs)
     }
     this.#context.onReviewed(this)
     if (this.#watchers !== undefined) for (const watcher of this.#watchers) watcher()

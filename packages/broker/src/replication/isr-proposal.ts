@@ -39,3 +39,12 @@ export function isrProposal(
     .map((broker) => ({ brokerId: broker.brokerId, brokerEpoch: broker.brokerEpoch }))
   return { topicId, partitionId, leaderEpoch, partitionEpoch, newIsr }
 }
+
+/**
+ * Whether leaders must remove a broker from their ISRs. One that shuts down still replicates while the controller updates its
+ * partitions, and their requests would only compete with that.
+ */
+export function isAway(image: Image<Controller>, brokerId: number): boolean {
+  if (isActive(image, brokerId)) return false
+  return image.brokers.get(brokerId)?.fenced !== false || image.sweeps.get(brokerId) === undefined
+}

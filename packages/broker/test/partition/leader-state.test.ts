@@ -80,12 +80,12 @@ t.test('a follower that is idle, or always one response behind, stays in the ISR
   t.same(decide(5_500), [1])
 })
 
-t.test('a replica outside the ISR needs reviews only while its broker is active', async (t) => {
+t.test('a leader has a deadline only while a follower that it awaits lags', async (t) => {
   const { leader, fetch } = lead()
-  const away = (id: number) => (brokerId: number) => brokerId === id
-  t.notOk(leader.isSettled(away(3)), 'a member of the ISR lags')
+  const facts = { nowMs: 50, maxLagMs: 100, minInsyncReplicas: 1, isEligible: () => true }
+  t.equal(leader.deadlineMs(facts), 100, 'a member of the ISR lags')
   fetch(2, 10)
-  t.same([leader.isSettled(away(3)), leader.isSettled(away(-1))], [true, false])
+  t.equal(leader.deadlineMs(facts), Infinity)
 })
 
 t.test(

@@ -48,6 +48,8 @@ interface Unsynced {
   files: readonly number[]
 }
 
+const noMarks: Segment['marks'] = Object.freeze([])
+
 export function newSegment(baseOffset: Offset, version: number): Segment {
   return {
     baseOffset,
@@ -56,7 +58,7 @@ export function newSegment(baseOffset: Offset, version: number): Segment {
     logBytes: 0,
     sideBytes: 0,
     maxTimestampMs: -1,
-    marks: [],
+    marks: noMarks,
     isTruncated: false,
   }
 }
