@@ -62,8 +62,11 @@ if (values.release !== undefined && name === 'kafka' && (values.plot || part !==
   fail('--release selects rows of the benchmark "kafka", and cannot be used with --plot or another selection')
 if (values.system !== undefined && (name !== 'partitions' || !['quorate', 'peer'].includes(values.system)))
   fail('--system takes "quorate" or "peer", of the benchmark "partitions"')
-if (values.only !== undefined && (name !== 'partitions' || !['life-cycle', 'load'].includes(values.only)))
-  fail('--only takes "life-cycle" or "load", of the benchmark "partitions"')
+if (
+  values.only !== undefined &&
+  (name !== 'partitions' || !['life-cycle', 'early-restart', 'floor', 'load'].includes(values.only))
+)
+  fail('--only takes "life-cycle", "early-restart", "floor" or "load", of the benchmark "partitions"')
 if (values.path !== undefined && name !== 'instructions') fail('--path is an option of "instructions"')
 if (values.storage !== undefined && (name !== 'store-tables' || !['memory', 'disk'].includes(values.storage)))
   fail('--storage takes "memory" or "disk", of the benchmark "store-tables"')

@@ -2,19 +2,18 @@
  * Thousands of partitions that hold records: their life cycle, and an even load. One controller and three brokers run as processes,
  * beside Apache Kafka up to 10,000 partitions, or beside `--release`. Each figure is one run, and every run reads all records back.
  *
- * `--partitions N` selects one size, `--system quorate|peer` one system and `--only life-cycle|load` one part. `--gigabytes G` scales
- * the load; below the default of 1, the life cycle also ends before the first wipe of the journal.
+ * `--partitions N` selects one size, `--system quorate|peer` one system and `--only life-cycle|early-restart|floor|load` one part.
+ * `--gigabytes G` scales the load.
  */
 import { apacheKafka, quorate, type Server } from '../torture/kafka/cluster.ts'
 import { prepareKafkaJars } from '../torture/kafka/java.ts'
 import { buildPackage, releaseServer } from './kafka/systems.ts'
-import { evenLoad, lifeCycle, type Phase, type Subject } from './partitions/measure.ts'
+import { fileFloor } from './partitions/floor.ts'
+import { earlyRestart, evenLoad, lifeCycle, type Phase, type Subject } from './partitions/measure.ts'
 import type { Benchmark, Row } from './table.ts'
 
 const sizes = [1_000, 10_000, 50_000]
 const mostOnKafka = 10_000
-/** A broker wipes its journal after five minutes, with a checkpoint of every partition. */
-const pastWipeSeconds = 360
 
 const largeKafka: Server = {
   ...apacheKafka,
@@ -24,7 +23,8 @@ const largeKafka: Server = {
 type LifeCycle = Awaited<ReturnType<typeof lifeCycle>>
 type Figure<Result> = readonly [row: string, unit: string, of: (result: Result) => number]
 
-const longestPause = (phases: readonly Phase[]): number => Math.max(...phases.map(({ pause }) => pause))
+const longestPause = (phases: readonly Pick<Phase, 'pause'>[]): number =>
+  Math.max(...phases.map(({ pause }) => pause))
 const total = (phases: readonly Phase[], figure: keyof Phase): number =>
   phases.reduce((sum, phase) => sum + phase[figure], 0)
 
@@ -32,15 +32,36 @@ const lifeCycleFigures: readonly Figure<LifeCycle>[] = [
   ['create, and write to each', 's', ({ create }) => create.seconds],
   ['a second record in each', 's', ({ second }) => second.seconds],
   ["a broker's resident memory", 'MiB', ({ mebibytes }) => mebibytes],
-  ['controlled shutdown', 's', ({ stop }) => stop.seconds],
-  ['restart until in sync', 's', ({ afterStop }) => afterStop.seconds],
-  ['kill until the leaders have moved', 's', ({ kill }) => kill.seconds],
-  ['restart after the kill', 's', ({ afterKill }) => afterKill.seconds],
+  [
+    'CPU to create, write twice and settle',
+    'CPU s',
+    ({ create, second, settle }) => total([create, second, settle], 'cpu'),
+  ],
+  ["a replica's heap and buffers", 'B', ({ replicaBytes }) => replicaBytes],
+  ['controlled shutdown', 's', ({ stopped }) => stopped.stopSeconds],
+  ['restart until ready', 's', ({ stopped }) => stopped.readySeconds],
+  ['restart until in sync', 's', ({ stopped }) => stopped.inSyncSeconds],
+  ['kill until the leaders have moved', 's', ({ killed }) => killed.goneSeconds],
+  ['restart after the kill', 's', ({ killed }) => killed.inSyncSeconds],
   [
     'longest pause, except after the kill',
     's',
-    ({ create, second, stop, afterStop, rest }) => longestPause([create, second, stop, afterStop, rest]),
+    ({ create, second, settle, stopped, third }) => longestPause([create, second, settle, stopped, third]),
   ],
+  ['longest block of an event loop', 's', ({ blockSeconds }) => blockSeconds],
+  ['healthy brokers that were fenced', 'times', ({ fencings }) => fencings],
+]
+
+const earlyFigures: readonly Figure<LifeCycle['stopped']>[] = [
+  ['restart before the files exist, until ready', 's', ({ readySeconds }) => readySeconds],
+  ['restart before the files exist, until in sync', 's', ({ inSyncSeconds }) => inSyncSeconds],
+  ['longest pause during that restart', 's', ({ pause }) => pause],
+]
+
+const floorFigures: readonly Figure<Awaited<ReturnType<typeof fileFloor>>>[] = [
+  ["floor: store one broker's files", 's', ({ store }) => store.seconds],
+  ['floor: CPU to store them', 'CPU s', ({ store }) => store.cpu],
+  ['floor: check them for a start', 's', ({ start }) => start.seconds],
 ]
 
 const loadFigures: readonly Figure<Phase[]>[] = [
@@ -64,6 +85,7 @@ const limits: Readonly<Record<number, Readonly<Record<string, number>>>> = {
     'longest pause, except after the kill': 5,
     "a broker's resident memory": 876,
   },
+  200_000: { 'longest pause, except after the kill': 5 },
 }
 
 export const benchmark: Benchmark = async function* ({ gigabytes, size, system, only, release }) {
@@ -72,16 +94,19 @@ export const benchmark: Benchmark = async function* ({ gigabytes, size, system, 
   const ours = system === 'peer' ? undefined : release === undefined ? quorate(buildPackage()) : quorate()
   const theirs = system === 'quorate' ? undefined : peerServer(release)
   const load = (subject: Subject): Promise<Phase[]> => evenLoad(subject, 100 * gigabytes)
+  const runs = (part: string): boolean => only === undefined || only === part
   const few =
-    ours && only !== 'life-cycle' && (await load({ name: 'Quorate', server: ours, partitions: 100 }))
+    ours && runs('load') && (await load({ name: 'Quorate', server: ours, isQuorate: true, partitions: 100 }))
 
   for (const partitions of size === undefined ? sizes : [size]) {
     const nameOf = (row: string): string => `${partitions.toLocaleString('en')} partitions: ${row}`
     const both = async <Result>(measure: (subject: Subject) => Promise<Result>) => {
       const hasPeer = theirs !== undefined && (release !== undefined || partitions <= mostOnKafka)
       return [
-        ours && (await measure({ name: 'Quorate', server: ours, partitions })),
-        hasPeer ? await measure({ name: peer, server: theirs, partitions }) : undefined,
+        ours && (await measure({ name: 'Quorate', server: ours, isQuorate: true, partitions })),
+        hasPeer
+          ? await measure({ name: peer, server: theirs, isQuorate: release !== undefined, partitions })
+          : undefined,
       ] as const
     }
     function* rowsOf<Result>(
@@ -98,11 +123,10 @@ export const benchmark: Benchmark = async function* ({ gigabytes, size, system, 
       }
     }
 
-    if (only !== 'load') {
-      const waits = (subject: Subject): boolean => gigabytes >= 1 && subject.server !== largeKafka
-      yield* rowsOf(lifeCycleFigures, await both((one) => lifeCycle(one, waits(one) ? pastWipeSeconds : 0)))
-    }
-    if (only === 'life-cycle') continue
+    if (runs('life-cycle')) yield* rowsOf(lifeCycleFigures, await both(lifeCycle))
+    if (runs('early-restart')) yield* rowsOf(earlyFigures, await both(earlyRestart))
+    if (runs('floor')) yield* rowsOf(floorFigures, [await fileFloor(partitions)])
+    if (!runs('load')) continue
     const results = await both(load)
     yield* rowsOf(loadFigures, results)
     if (few && results[0])
