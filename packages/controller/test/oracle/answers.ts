@@ -51,9 +51,9 @@ export function sameAnswer(operation: string, ours: unknown, theirs: unknown): r
 /** Where Kafka's order is undefined, checks that ours lists the topics or resources in the order of the request. */
 export function assertRequestOrder(request: unknown, ours: unknown): void {
   const { topics, resources } = request as Lists
-  const { results, responses } = ours as Lists
+  const { results, responses, topics: byTopic } = ours as Lists
   const asked = namesOf(topics ?? resources ?? [])
-  const answered = namesOf(results ?? responses ?? [])
+  const answered = namesOf(results ?? responses ?? byTopic ?? [])
   assert.deepEqual(
     answered.filter((name) => asked.includes(name)),
     asked.filter((name) => answered.includes(name)),

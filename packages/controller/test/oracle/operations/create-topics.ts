@@ -29,6 +29,8 @@ function topic(world: World): { readonly name: string; readonly [field: string]:
 
 export const createTopics: Operation = {
   weight: 3,
+  // Kafka appends the results for reserved and repeated names.
+  unordered: ['topics'],
   request(world) {
     const { random } = world
     const topics = Array.from({ length: random.pick([1, 1, 1, 2]) }, () => topic(world))
