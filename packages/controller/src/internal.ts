@@ -6,6 +6,7 @@
 export { rowNeeds } from './command-needs.ts'
 export { invalidConfigWarning } from './operations/configs/explain-config.ts'
 export { waitingOf } from './operations/partitions/waiting.ts'
+export { addedReplicas } from './state/added-replicas.ts'
 export { addressOfEndPoint, endPointOfAddress, noPort } from './state/address.ts'
 export {
   comparisonLevel,

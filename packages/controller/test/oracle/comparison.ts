@@ -154,8 +154,10 @@ export class Comparison {
         !isComplete || set.addingReplicas.every((id) => own.isr.includes(id)),
         'added replicas are in sync',
       )
+      // An abandoned replica that stays has another position than in Kafka.
+      const ownTarget = own.replicas.filter((id) => !own.removingReplicas.includes(id))
       assert.deepEqual(
-        [own.replicas, own.addingReplicas, own.removingReplicas],
+        [[...ownTarget, ...own.removingReplicas], own.addingReplicas, own.removingReplicas],
         isComplete || isBlocked(theirs)
           ? [target, [], []]
           : [kept(set.replicas), set.addingReplicas, kept(set.removingReplicas)],

@@ -28,11 +28,14 @@ for (const [what, first, isr] of [
     t.same(cluster.partition('a').isr, [1, 2, 3])
   })
 
-t.test('an abandoned copy is dropped while the complete replica is stopped', async (t) => {
+t.test('an abandoned copy stays while the complete replica is stopped, which may never return', async (t) => {
   const { cluster, lists } = moving([1], [4])
   cluster.beat(1, { wantFence: true })
   cluster.reassign('a', 0, [5])
-  t.same(lists(), ['1,5', '5', '1'])
+  t.same(lists(), ['1,4,5', '5', '1,4'])
+  cluster.beat(1)
+  cluster.reassign('a', 0, null)
+  t.same(lists(), ['1', '', ''])
 })
 
 t.test('an abandoned replica that the minimum ISR needs stays, and does not block the move', async (t) => {
@@ -46,21 +49,31 @@ t.test('an abandoned replica that the minimum ISR needs stays, and does not bloc
   t.same(lists(), ['3,5', '', ''])
 })
 
-t.test('an abandoned copy stays while the logs are compared', async (t) => {
+t.test('an abandoned replica that stays is neither original nor the preferred leader', async (t) => {
+  const { cluster, lists } = moving([1], [4, 5], 2)
+  cluster.sync('a', 0, [1, 4])
+  cluster.reassign('a', 0, [1, 5])
+  t.equal(cluster.partition('a').replicas[0], 1)
+  cluster.run('createPartitions', { topics: [{ name: 'a', count: 2 }] })
+  t.equal(cluster.partition('a', 1).replicas.length, 1)
+  cluster.reassign('a', 0, null)
+  t.same(lists(), ['1', '', ''])
+})
+
+t.test('an abandoned copy that becomes the target again must catch up', async (t) => {
   const { cluster, lists } = moving([1], [4])
   cluster.register(1, { hasLockedLogDirs: true })
   cluster.reassign('a', 0, [5])
-  t.same(lists(), ['1,4,5', '5', '1,4'])
+  cluster.reassign('a', 0, [4])
+  t.same(lists(), ['1,4,5', '4', '1,5'])
 })
 
-t.test('the only registered copy is neither dropped nor made an original replica', async (t) => {
-  const { cluster, lists } = moving([1], [4])
-  cluster.run('unregisterBroker', { brokerId: 1 })
-  t.match(cluster.reassign('a', 0, [5]), {
-    topics: [{ partitions: [{ error: 'INVALID_REPLICA_ASSIGNMENT' }] }],
-  })
-  t.same(lists(), ['1,4', '4', '1'])
-  cluster.run('unregisterBroker', { brokerId: 4 })
+t.test('a cancellation keeps an abandoned replica that alone has every record', async (t) => {
+  const { cluster, lists } = moving([1], [4, 5])
+  cluster.sync('a', 0, [1, 4])
+  cluster.beat(1, { wantFence: true })
+  cluster.sync('a', 0, [4])
   cluster.reassign('a', 0, [5])
-  t.same(lists(), ['1,5', '5', '1'])
+  cluster.reassign('a', 0, null)
+  t.same([lists(), cluster.partition('a').leader], [['1,4', '', ''], 4])
 })

@@ -56,6 +56,40 @@ for (const isHeld of [false, true]) {
     cluster.sync('a', 0, [1])
     t.same([partition().leader, partition().replicas], [1, [1]])
   })
+
+  for (const when of ['before', 'after'])
+    t.test(
+      `a copy of ${kind} that is abandoned ${when} the unregistration leads only if elected`,
+      async (t) => {
+        const { cluster, partition, waiting, unregister, hold, elect, report } = moving()
+        if (isHeld) hold()
+        if (when === 'after') unregister(2)
+        t.notMatch(JSON.stringify(cluster.reassign('a', 0, [3])), /error/)
+        if (when === 'before') unregister(2)
+        report(1, 36)
+        report(3, 0)
+        t.same([partition().leader, waiting().brokers], [-1, [2]])
+        elect()
+        report(1, 36)
+        report(3, 0)
+        t.equal(partition().leader, 1)
+        cluster.sync('a', 0, [1, 3])
+        t.same(partition().replicas, [3])
+      },
+    )
+
+  t.test(`an abandoned copy of ${kind} can be elected without the target`, async (t) => {
+    const { cluster, partition, unregister, hold, elect, report } = moving()
+    if (isHeld) hold()
+    cluster.reassign('a', 0, [3])
+    unregister(2)
+    unregister(3)
+    report(1, 36)
+    t.equal(partition().leader, -1)
+    elect()
+    report(1, 36)
+    t.equal(partition().leader, 1)
+  })
 }
 
 t.test('a topic that allows unclean elections does not wait for an original replica', async (t) => {

@@ -1,4 +1,5 @@
 import { sleep } from '@quorate/base'
+import { addedReplicas } from '@quorate/controller/internal'
 import { z } from 'zod'
 import { ServerError } from '../errors.ts'
 import { renderTable } from '../render/table.ts'
@@ -227,7 +228,7 @@ async function alter(
 ): Promise<Reassigned> {
   const previous = wanted.flatMap(({ topic, partition }) => {
     const found = before.get(nameOf(topic, partition))
-    const replicas = found?.replicas.filter((id) => !found.addingReplicas.includes(id))
+    const replicas = found?.replicas.filter((id) => !addedReplicas(found).includes(id))
     return replicas === undefined ? [] : [{ topic, partition, replicas }]
   })
   const partitions: Reassigned['partitions'] = []

@@ -1,13 +1,14 @@
 import type { Partition } from '@quorate/broker'
 import { type ControllerImage, OfflineDirectory } from '@quorate/controller'
+import { addedReplicas } from '@quorate/controller/internal'
 import { check } from '../checks/violation.ts'
 
 /** Whether some replicas of a partition are registered, and none of those has finished its copy. */
 export function hasOnlyCopies({ brokers }: ControllerImage, partition: Partition): boolean {
-  const { replicas, addingReplicas, isr, eligibleLeaderReplicas } = partition
+  const { replicas, isr, eligibleLeaderReplicas } = partition
   const registered = replicas.filter((id) => brokers.get(id) !== undefined)
   const isCopying = (id: number): boolean =>
-    addingReplicas.includes(id) && !isr.includes(id) && !eligibleLeaderReplicas.includes(id)
+    addedReplicas(partition).includes(id) && !isr.includes(id) && !eligibleLeaderReplicas.includes(id)
   return registered.length > 0 && registered.every(isCopying)
 }
 

@@ -7,9 +7,8 @@ import { topicNamed } from '../topics/find-topic.ts'
 import { faultOfReplicas } from '../topics/new-partitions.ts'
 import { eachPartition, topicList } from './each-partition.ts'
 import { changePartition } from './change-partition.ts'
-import { abandoned, back, dropsAllLeaders, towards } from './reassignment.ts'
+import { back, dropsAllLeaders, towards } from './reassignment.ts'
 import { type RulesByTopic, rulesByTopic } from './rules.ts'
-import { hasOnlyUnfinishedCopies } from './unfinished-copies.ts'
 
 const reassignment = {
   partitionIndex: z.int(),
@@ -68,7 +67,7 @@ function reassign(
   if (replicas === null) {
     if (before.addingReplicas.length + before.removingReplicas.length === 0)
       return failure('NO_REASSIGNMENT_IN_PROGRESS', 'no reassignment is in progress')
-    const { isUnclean, ...target } = back(before)
+    const { isUnclean, ...target } = back(before, rules)
     const mayLoseRecords = isUnclean || dropsAllLeaders(before, target.replicas!, rules)
     if (mayLoseRecords && rules.election !== 'unclean')
       return failure(
@@ -86,13 +85,6 @@ function reassign(
     return failure(
       'INVALID_REPLICATION_FACTOR',
       `the replication factor is ${count}, and allowReplicationFactorChange is false`,
-    )
-  // Dropping such a copy could delete the last records, and keeping it as an original replica would elect it.
-  const copy = abandoned(replicas, before).find(rules.isRegistered)
-  if (copy !== undefined && hasOnlyUnfinishedCopies(before, rules))
-    return failure(
-      'INVALID_REPLICA_ASSIGNMENT',
-      `cannot remove the unfinished copy on broker ${copy} while no original replica is registered; start one, or elect a leader first`,
     )
   changePartition(tx, before, towards(replicas, before, rules), rules)
   return undefined

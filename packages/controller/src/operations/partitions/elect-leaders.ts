@@ -8,7 +8,7 @@ import { earlierTurns, endTurn, forgetTurns } from '../topics/in-turns.ts'
 import { eachPartition, topicList } from './each-partition.ts'
 import { changePartition } from './change-partition.ts'
 import { beforeAll, type PartitionSlice } from '../../state/packed/partition-rows.ts'
-import { OfflineDirectory } from '../../state/offline-directory.ts'
+import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 import { type RulesByTopic, rulesByTopic, type TopicRules } from './rules.ts'
 import { hasOnlyUnfinishedCopies } from './unfinished-copies.ts'
@@ -127,12 +127,16 @@ function elect(
  * @returns whether the partition is held, and waited for this
  */
 function acceptHeldCopies(tx: Cluster, partition: Partition, rules: TopicRules): boolean {
-  const { topicId, partitionId, directories, addingReplicas } = partition
+  const { topicId, partitionId, directories, addingReplicas, removingReplicas } = partition
   if (!directories.includes(OfflineDirectory.held) || !hasOnlyUnfinishedCopies(partition, rules)) return false
-  if (!addingReplicas.some((id) => rules.canLead(id))) return false
+  if (!partition.replicas.some((id) => rules.canLead(id))) return false
+  // In this order, no replica counts as abandoned: see `addedReplicas`.
+  const replicas = [...partition.replicas.filter((id) => !removingReplicas.includes(id)), ...removingReplicas]
   tx.PartitionChange({
     topicId,
     partitionId,
+    replicas,
+    directories: replicas.map((id) => replicaDirectory(partition, id)!),
     addingReplicas: addingReplicas.filter((id) => !rules.isRegistered(id)),
   })
   return true

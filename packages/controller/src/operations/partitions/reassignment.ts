@@ -1,5 +1,6 @@
 import type { PartitionRules, PartitionTarget } from './partition-change.ts'
-import { completeReplicas, isInDoubt } from '../../state/comparison.ts'
+import { addedReplicas } from '../../state/added-replicas.ts'
+import { completeReplicas } from '../../state/comparison.ts'
 import { replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 
@@ -9,49 +10,50 @@ export function towards(
   before: Partition,
   rules: PartitionRules,
 ): PartitionTarget {
-  const dropped = needless(abandoned(replicas, before), before, rules)
-  const stays = (id: number): boolean => !dropped.includes(id)
-  const removingReplicas = before.replicas
-    .filter((id) => stays(id) && !replicas.includes(id))
-    .toSorted((a, b) => a - b)
+  const added = addedReplicas(before)
+  const leaving = before.replicas.filter((id) => !replicas.includes(id)).toSorted((a, b) => a - b)
+  const originals = leaving.filter((id) => !added.includes(id))
+  const abandoned = leaving.filter((id) => added.includes(id))
+  const kept = stillNeeded(abandoned, before, rules)
+  const stays = (id: number): boolean => !abandoned.includes(id) || kept.includes(id)
   // Replicas that an earlier reassignment was still adding must also catch up.
-  const isNew = (id: number): boolean => !before.replicas.includes(id) || before.addingReplicas.includes(id)
-  const addingReplicas = replicas.filter(isNew).toSorted((a, b) => a - b)
-  const isr = before.isr.filter(stays)
-  return { replicas: [...replicas, ...removingReplicas], isr, removingReplicas, addingReplicas }
+  const isNew = (id: number): boolean => !before.replicas.includes(id) || added.includes(id)
+  // `addedReplicas` needs them before the last target. Without a leader, an unclean election must prefer them to an empty replica.
+  const keptAt = before.leader === -1 ? 0 : replicas.length - 1
+  return {
+    replicas: [...replicas.toSpliced(keptAt, 0, ...kept), ...originals],
+    isr: before.isr.filter(stays),
+    removingReplicas: leaving.filter(stays),
+    addingReplicas: replicas.filter(isNew).toSorted((a, b) => a - b),
+  }
 }
 
-/** The replicas that a reassignment in progress adds, and that its new target lacks. */
-export function abandoned(target: readonly number[], { addingReplicas }: Partition): number[] {
-  return addingReplicas.filter((id) => !target.includes(id))
-}
-
-/**
- * The abandoned replicas that can be dropped at once. The others count as original replicas from then on: a controller of 0.8 would
- * wait forever for a stopped replica that is listed as both added and removed.
- */
-function needless(ids: readonly number[], before: Partition, rules: PartitionRules): number[] {
-  const complete = completeReplicas(before)
-  const areLogsNeeded = !complete.some((id) => rules.isRegistered(id) && !isInDoubt(before, id))
-  const others = ableToLead(before, rules).filter((id) => !ids.includes(id))
-  return ids.filter((id) =>
-    complete.includes(id)
-      ? others.length >= rules.minInsyncReplicas
-      : !areLogsNeeded || !rules.isRegistered(id),
-  )
+/** The abandoned replicas that cannot be dropped at once. Without a leader, even an unfinished copy may be the best that is left. */
+function stillNeeded(
+  abandoned: readonly number[],
+  before: Partition,
+  rules: PartitionRules,
+): readonly number[] {
+  if (before.leader === -1) return abandoned
+  const others = ableToLead(before, rules).filter((id) => !abandoned.includes(id))
+  if (others.length >= rules.minInsyncReplicas) return []
+  return abandoned.filter((id) => completeReplicas(before).includes(id))
 }
 
 /**
- * Cancels a reassignment, restoring the original replicas.
+ * Cancels a reassignment, restoring the original replicas. If none of them can lead, the abandoned ones in the ISR stay too.
  *
  * @returns `isUnclean` if none of them is in the ISR; the first is then put into it
  */
-export function back({
-  replicas,
-  isr,
-  addingReplicas,
-}: Partition): PartitionTarget & { readonly isUnclean: boolean } {
-  const isOld = (id: number): boolean => !addingReplicas.includes(id)
+export function back(
+  partition: Partition,
+  rules: PartitionRules,
+): PartitionTarget & { readonly isUnclean: boolean } {
+  const { replicas, isr, addingReplicas } = partition
+  const added = addedReplicas(partition)
+  const canOriginalLead = ableToLead(partition, rules).some((id) => !added.includes(id))
+  const needed = canOriginalLead ? [] : isr.filter((id) => !addingReplicas.includes(id))
+  const isOld = (id: number): boolean => !added.includes(id) || needed.includes(id)
   const old = replicas.filter(isOld)
   const inSync = isr.filter(isOld)
   const isUnclean = inSync.length === 0

@@ -1,3 +1,4 @@
+import { addedReplicas } from '../../state/added-replicas.ts'
 import { completeReplicas } from '../../state/comparison.ts'
 import type { Partition } from '../../state/partition.ts'
 import type { PartitionRules } from './partition-change.ts'
@@ -8,7 +9,7 @@ import type { PartitionRules } from './partition-change.ts'
  */
 export function areUnfinished(ids: readonly number[], partition: Partition, rules: PartitionRules): boolean {
   const isUnfinished = (id: number): boolean =>
-    partition.addingReplicas.includes(id) && !completeReplicas(partition).includes(id)
+    addedReplicas(partition).includes(id) && !completeReplicas(partition).includes(id)
   return rules.comparesLogs && ids.length > 0 && ids.every(isUnfinished)
 }
 

@@ -1,4 +1,5 @@
 import { isActive } from '../../state/activity.ts'
+import { addedReplicas } from '../../state/added-replicas.ts'
 import type { ClusterView } from '../../state/cluster.ts'
 import { completeReplicas, doubtedReplicas, isInDoubt, lacksCompleteReplica } from '../../state/comparison.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
@@ -39,7 +40,7 @@ export function waitingOf(view: ClusterView, partition: Partition): Waiting {
   const rules = rulesByTopic(view)(partition.topicId)
   const { isRegistered } = rules
   if (hasOnlyUnfinishedCopies(partition, rules)) {
-    const originals = partition.replicas.filter((id) => !partition.addingReplicas.includes(id))
+    const originals = partition.replicas.filter((id) => !addedReplicas(partition).includes(id))
     const start = `start ${originals.length === 1 ? 'it' : 'one of them'}, which registers it again`
     return waitFor(
       originals,

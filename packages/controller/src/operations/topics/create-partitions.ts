@@ -1,5 +1,6 @@
 import { Again, command, type CommandAt, type Row } from '@quorate/store/core'
 import { z } from 'zod'
+import { addedReplicas } from '../../state/added-replicas.ts'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import { type Failure, failure, repeated } from '../../failure.ts'
 import { throttle, type Throttling, throttling } from '../quotas/throttle.ts'
@@ -84,8 +85,8 @@ function growthOf(
   }
   const throttled = throttle(tx, at, partitions)
   if (throttled !== undefined) return throttled
-  const { replicas, addingReplicas } = tx.partitions.get([topicId, 0])!
-  const replicationFactor = replicas.length - addingReplicas.length
+  const first = tx.partitions.get([topicId, 0])!
+  const replicationFactor = first.replicas.length - addedReplicas(first).length
   if (assignments !== null) return manual(tx, assignments, replicationFactor)
   const placement = { topic: name, firstPartition, partitions, replicationFactor, random: () => at.random() }
   const chosen = placed(tx, placement, settings)

@@ -1,0 +1,18 @@
+import type { Partition } from './partition.ts'
+
+/**
+ * The replicas that a partition did not have before its reassignment: `addingReplicas`, and those that only an earlier target had.
+ *
+ * Such an abandoned replica cannot stay in `addingReplicas`, because a controller of 0.8 would wait for it forever if it has stopped.
+ * Its position identifies it instead: it precedes a target replica, whereas the original replicas that are being removed come last.
+ *
+ * @internal
+ */
+export function addedReplicas({
+  replicas,
+  addingReplicas,
+  removingReplicas,
+}: Pick<Partition, 'addingReplicas' | 'removingReplicas' | 'replicas'>): number[] {
+  const lastTarget = replicas.findLastIndex((id) => !removingReplicas.includes(id))
+  return [...addingReplicas, ...removingReplicas.filter((id) => replicas.indexOf(id) < lastTarget)]
+}
