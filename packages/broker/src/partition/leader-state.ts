@@ -192,6 +192,7 @@ export class LeaderState {
 
   /** Advances the high watermark, and returns an ISR change if a new one must be sent. */
   decide(facts: LeaderFacts): IsrChange | undefined {
+    if (this.#partition.isr.length <= this.#followers.size) this.#forgetPaceOfAway(facts)
     const proposal = this.#proposal === undefined ? (this.#proposal = this.#propose(facts)) : undefined
     // Eligible leader replicas have every committed record only because nothing is committed without them (KIP-966).
     if (this.isUnderMinIsr(facts.minInsyncReplicas)) return proposal
@@ -200,6 +201,12 @@ export class LeaderState {
       if (this.#isAwaited(brokerId, follower, facts)) replicated = Math.min(replicated, follower.endOffset)
     this.#highWatermark = Math.max(this.#highWatermark, replicated)
     return proposal
+  }
+
+  /** `appended` takes a follower that had every record for caught up, even if its broker has been fenced since. */
+  #forgetPaceOfAway({ isAway }: LeaderFacts): void {
+    for (const [brokerId, follower] of this.#followers)
+      if (!this.#partition.isr.includes(brokerId) && isAway?.(brokerId) === true) forgetPace(follower)
   }
 
   /** The controller may have added a proposed member already, and may not have removed a member yet. */

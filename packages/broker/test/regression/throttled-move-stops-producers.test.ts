@@ -74,3 +74,17 @@ t.test('a follower that restarts quickly does not escape the throttle', async (t
   const seconds = await copySeconds(cluster.clock.now())
   t.ok(seconds > 8 && seconds < 13, `the copy takes ${seconds} s`)
 })
+
+t.test('a follower that was fenced without a restart does not escape the throttle', async (t) => {
+  const { cluster, fill, move, copySeconds } = await throttled(t, ['leader'])
+  await fill()
+  await move()
+  await copySeconds(0)
+  cluster.cutOff(12)
+  await cluster.untilIsr(11)
+  cluster.separate(12)
+  await fill()
+  cluster.network.heal()
+  const seconds = await copySeconds(cluster.clock.now())
+  t.ok(seconds > 8 && seconds < 13, `the copy takes ${seconds} s`)
+})
