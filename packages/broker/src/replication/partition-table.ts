@@ -1,5 +1,6 @@
 import type { Clock } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
+import { addedReplicas } from '@quorate/controller/internal'
 import type { Image } from '@quorate/store'
 import { inTurns, replicasOf, type Turns } from '../delta-applier/in-turns.ts'
 import {
@@ -167,6 +168,8 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
   }
 }
 
-function isDegraded({ replicas, isr, addingReplicas, leaderRecoveryState }: Partition): boolean {
-  return leaderRecoveryState !== 0 || replicas.some((id) => !isr.includes(id) && !addingReplicas.includes(id))
+function isDegraded(partition: Partition): boolean {
+  const { replicas, isr, leaderRecoveryState } = partition
+  const added = addedReplicas(partition)
+  return leaderRecoveryState !== 0 || replicas.some((id) => !isr.includes(id) && !added.includes(id))
 }

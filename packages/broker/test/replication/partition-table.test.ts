@@ -76,6 +76,19 @@ t.test('a replica that is being added does not make its partition degraded', asy
   t.same([table.incompleteCount, table.degradedCount], [0, 0])
 })
 
+t.test('a copy that a retargeted move has kept does not make its partition degraded', async (t) => {
+  const { cluster, read, table } = await openTable(t)
+  await cluster.create('orders', [1])
+  await cluster.beat(1, { wantFence: true })
+  for (const replicas of [[2], [3]]) {
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, replicas }] }]
+    await cluster.clock.settle(cluster.store.execute.alterPartitionReassignments({ topics }))
+  }
+  await cluster.beat(1)
+  await read()
+  t.same([table.incompleteCount, table.degradedCount], [1, 0])
+})
+
 t.test('a table that starts late finds its replicas, and follows a change of thousands', async (t) => {
   const { cluster, table, read } = await openTable(t)
   const { clock, store } = cluster
