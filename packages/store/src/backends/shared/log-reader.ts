@@ -1,5 +1,6 @@
 import { afterOthers, raceSignal } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
+import { attachSpans, detachSpans } from '../../protocol/detached-spans.ts'
 import type { Follower, OrderedBatch } from '../../protocol/ordering.ts'
 import { encodeEntry, type EntryContent, type Leader, maxHeartbeatBytes } from './entry-codec.ts'
 import { contentOf, entryOf, positionOf, readPage } from './log-pages.ts'
@@ -98,11 +99,10 @@ export class LogReader {
     const older = (await log.newestSnapshot())?.at.number ?? 0
     const { last, leader } = this
     if (older >= last.number) return
-    const head = encodeEntry({ previous: 0, leader, batches: [] })
     const pieces = follower.snapshot()
     this.bytesSinceSnapshot = 0
     this.snapshotBytes = 0
-    await log.saveSnapshot(last, this.#counted(head, pieces))
+    await log.saveSnapshot(last, this.#stored(leader, pieces))
     // One interval of log is retained, so that a node with little lag needs no snapshot.
     // A page starts at the entry before the first that is wanted.
     const retained = entryOf(follower.retainFrom?.() ?? Infinity) - 1
@@ -217,9 +217,12 @@ export class LogReader {
       if (head.done === true)
         throw new StoreError('STORE_SNAPSHOT_INVALID', `the snapshot at entry ${at.number} is empty`)
       this.snapshotBytes = 0
-      await this.#options.follower.load(this.#counted(undefined, { [Symbol.asyncIterator]: () => rest }))
+      const { leader, batches } = contentOf(head.value)
+      const [spans] = batches
+      const contents = this.#counted({ [Symbol.asyncIterator]: () => rest })
+      await this.#options.follower.load(spans === undefined ? contents : attachSpans(contents, spans))
       this.bytesSinceSnapshot = 0
-      this.leader = contentOf(head.value).leader
+      this.leader = leader
       this.#options.onMoved()
     } catch (error) {
       this.last = last
@@ -234,11 +237,26 @@ export class LogReader {
     return error as Error
   }
 
-  async *#counted(
-    head: Uint8Array | undefined,
+  /** Begins with an entry that has the leader. The spans take the place of its batch, which release 0.8 ignores. */
+  async *#stored(
+    leader: Leader | undefined,
     pieces: AsyncIterable<Uint8Array>,
   ): AsyncGenerator<Uint8Array, void, undefined> {
-    if (head !== undefined) yield head
+    const entryWith = (spans?: Uint8Array): Uint8Array =>
+      encodeEntry({ previous: 0, leader, batches: spans === undefined ? [] : [spans] })
+    let isFirst = true
+    for await (const piece of pieces) {
+      const { head, spans } = isFirst ? detachSpans(piece) : { head: piece }
+      if (isFirst) yield entryWith(spans)
+      isFirst = false
+      yield* this.#counted([head])
+    }
+    if (isFirst) yield entryWith()
+  }
+
+  async *#counted(
+    pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  ): AsyncGenerator<Uint8Array, void, undefined> {
     for await (const piece of pieces) {
       this.snapshotBytes += piece.length
       yield piece.subarray(0, maxPieceBytes)

@@ -2,6 +2,7 @@ import { type Clock, isInstance, sleep } from '@quorate/base'
 import type { DiskState } from '../../disk-tables/disk-state.ts'
 import { readSpans, type Spans, writeSpans } from '../../protocol/ancestry.ts'
 import { storedSchemaIn } from '../../protocol/announcements.ts'
+import { markSpans } from '../../protocol/detached-spans.ts'
 import {
   type HistoryState,
   readErasureState,
@@ -232,9 +233,10 @@ export function encodeHead({
   if (history !== undefined) writeHistoryState(out, history)
   if (history?.erasure !== undefined) writeErasureState(out, history.erasure)
   if (purge !== undefined) writePurgeState(out, purge)
+  const spansStart = out.length
   if (spans.length > 0) writeSpans(out, spans)
   out.bytes.writeUInt32BE(out.length - lengthBytes)
-  return out.written()
+  return spans.length > 0 ? markSpans(out.written(), spansStart) : out.written()
 }
 
 function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
