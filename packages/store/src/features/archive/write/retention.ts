@@ -1,5 +1,5 @@
 import { assertInvariant } from '@quorate/base'
-import { type Exit, segmentsOf } from '../format/documents.ts'
+import type { Exit } from '../format/documents.ts'
 import { type BaseName, exitName, folderOf, parseChunkName, parseSegmentName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
 import { floorsOf, isBaseExpired, isChunkExpired } from '../planner.ts'
@@ -47,7 +47,7 @@ async function expire(lineage: string, cutoffMs: number, { exits }: Demands, por
   await deleteAll(chunks(), ports)
   const needed = new Set<string>()
   for (const { name } of await objects.bases(lineage))
-    for (const segment of segmentsOf(await objects.manifest(name))) needed.add(segment)
+    for (const segment of await ports.verified.names(name)) needed.add(segment)
   async function* segments(): AsyncGenerator<string, void, undefined> {
     for await (const name of objects.list(folderOf('segments', lineage)))
       if ((parseSegmentName(name)?.begunAtMs ?? Infinity) <= floor!.takenAtMs && !needed.has(name)) yield name
@@ -124,9 +124,9 @@ async function firstIntact(
   for (const base of bases) {
     let damage: Error | undefined
     const note = (error: Error): void => void (damage = error)
-    const manifest = await objects.manifest(base.name).catch(ifDamaged(note))
-    let isIntact = manifest !== undefined
-    for (const name of manifest ? segmentsOf(manifest) : []) isIntact &&= await verified.isIntact(name, note)
+    const names = await verified.readNames(base.name).catch(ifDamaged(note))
+    let isIntact = names !== undefined
+    for (const name of names ?? []) isIntact &&= await verified.isIntact(name, note)
     if (isIntact) return base
     // Another store's retention may have deleted the base meanwhile. It deletes the manifest first.
     if ((await objects.bases(base.lineage)).some(({ name }) => name === base.name))
