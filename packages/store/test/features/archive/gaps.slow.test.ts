@@ -277,3 +277,26 @@ t.test('only a store with a lineage has spans, one for each term, and its backup
   await using restored: Any = await restoreStore(people, `${root}/backup`, { path: `${root}/restored` })
   t.ok(restored.replicated().spans.every(({ offset }: Any) => offset >= restored.restoredAt))
 })
+
+t.test('a restore reads the bases after later gaps at once', async (t) => {
+  const { open, bucket, restored } = archiving(t, { maxBacklogBytes: 1_000 }, {})
+  await using store = await open()
+  const offset = await write(store, 'first').then(() => archived(store))
+  for (let gap = 0; gap < 3; gap++) {
+    bucket.isAway = true
+    await writeEach(store, 'outage', 8)
+    bucket.isAway = false
+    await archived(store)
+  }
+  const view = viewOf(bucket)
+  let [reading, most] = [0, 0]
+  view.get = async (name) => {
+    if (!name.startsWith('bases/')) return bucket.get(name)
+    most = Math.max(most, (reading += 1))
+    await new Promise(setImmediate)
+    reading -= 1
+    return bucket.get(name)
+  }
+  await restored({ bucket: view, until: offset })
+  t.ok(most >= 3)
+})

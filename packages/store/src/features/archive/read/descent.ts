@@ -9,6 +9,7 @@ import { type ArchiveObjects, ifUnusable } from '../objects.ts'
 import { forksOf, otherLogError } from './forks.ts'
 import { gapsIn } from './gaps.ts'
 import type { StoredLineage } from './lineages.ts'
+import { maxReads } from './read-ahead.ts'
 
 /** Where a restore has arrived. */
 export interface Reached {
@@ -32,18 +33,25 @@ export async function checkDescent(
   reached: Reached,
 ): Promise<number | undefined> {
   const { base, point, crossing } = reached
-  const descends = async ({ name }: BaseName): Promise<boolean> => {
-    // An unreadable manifest is no evidence. If a gap precedes it, the restore warns.
-    const later = await objects.manifest(name).catch(ifUnusable(() => undefined))
+  // An unreadable manifest is no evidence. If a gap precedes it, the restore warns.
+  const read = ({ name }: BaseName): Promise<Manifest | undefined> =>
+    objects.manifest(name).catch(ifUnusable(() => undefined))
+  const descends = async ({ name }: BaseName, later: Manifest | undefined): Promise<boolean> => {
     const verdict = later && verdictOf(later, reached)
     if (verdict === false) throw await otherLogError(objects, lineage, later!, point.offset, name)
     return verdict === true
   }
   // The heir is one log, so its verdict holds whatever other logs have written.
-  if (heir?.bases[0] !== undefined && (await descends(heir.bases[0]))) return undefined
+  const first = heir?.bases[0]
+  if (first !== undefined && (await descends(first, await read(first)))) return undefined
   if (crossing !== undefined) throw await otherLogError(objects, lineage, base, point.offset, crossing)
   const unlinked = new Set<BaseName>()
-  for (const later of basesToCompare(lineage, point)) if (!(await descends(later))) unlinked.add(later)
+  for (const left = basesToCompare(lineage, point); left.length > 0;) {
+    const some = left.splice(0, maxReads)
+    const manifests = await Promise.all(some.map(read))
+    for (const [index, later] of some.entries())
+      if (!(await descends(later, manifests[index]))) unlinked.add(later)
+  }
   const gap = await firstUnlinkedGap(objects, lineage, point.offset, unlinked)
   return gap ?? forksOf(lineage).find(({ isUncertain, after }) => isUncertain && point.offset <= after)?.after
 }

@@ -1,4 +1,5 @@
-const maxReads = 64
+/** The reads that a restore has in flight. */
+export const maxReads = 64
 const maxBytes = 16_777_216
 
 /** An item, and the read that was started for it. */
