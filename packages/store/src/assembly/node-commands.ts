@@ -17,7 +17,7 @@ import type { Tracer } from '../client/calls/tracer.ts'
 export interface CommandParts {
   readonly caller: Caller
   readonly history: EventHistory
-  readonly replica: Pick<Replica, 'history'>
+  readonly replica: Pick<Replica, 'history' | 'spans'>
   /** @throws STORE_CLOSED, STORE_FAILED */
   readonly replicated: () => Replicated
   readonly time: LogTime
@@ -44,6 +44,7 @@ export function nodeCommands<D extends Definition>(
     ...options,
     folded: replicated,
     restoredAt: () => replicated().sessions.restoredAt,
+    wantsSpans: () => options.archiver !== undefined || replica.spans.length > 0,
     taggers: history.comparison.taggers,
     history: new TransactionHistory({ catalog: engine.events, history, state: () => replica.history }),
     time,

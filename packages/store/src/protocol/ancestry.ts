@@ -38,8 +38,8 @@ export function randomBatchId(random: Random): BatchId {
 }
 
 /**
- * The id of a leader's first counted batch. It also depends on that batch, because two copies of a store, or two runs of one, may have
- * the same seeded `random`. Equal starts would give the same id to all their batches.
+ * The id of a leader's first counted batch, or of a batch of `within`. It also depends on that batch, because two copies of a store, or two
+ * runs of one, may have the same seeded `random`. Equal starts would give the same id to all their batches.
  */
 export function firstCountedId(
   random: Random,

@@ -1,4 +1,5 @@
 import { backoffMs, type Clock, raceSignal, type Random, sleep } from '@quorate/base'
+import { firstCountedId, randomBatchId } from '../../protocol/ancestry.ts'
 import { schemaUpdate, withAnnouncements } from '../../protocol/announcements.ts'
 import { finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
 import type { BatchHistory } from '../../protocol/history/batch-history.ts'
@@ -26,6 +27,8 @@ export interface TransactionCallerOptions {
   /** This node's committed state. */
   readonly folded: () => Committed
   readonly restoredAt: () => number
+  /** Whether the log keeps spans, or should begin to. */
+  readonly wantsSpans: () => boolean
   readonly taggers: Taggers
   readonly history: TransactionHistory
   readonly clock: Clock
@@ -184,7 +187,7 @@ export class TransactionCaller {
     hashes: CallHashes | undefined,
     now: number,
   ): Viewed {
-    const { engine, random, taggers } = this.#options
+    const { engine, random, taggers, wantsSpans } = this.#options
     const { state, answer } = decision
     const records = Buffer.from(this.#records.written())
     if (records.length === 0 && hashes === undefined) return before
@@ -198,7 +201,10 @@ export class TransactionCaller {
     const history = hasHistory
       ? { metadata, receipts, ...(tags.length > 0 && { tags: tags.take() }) }
       : undefined
-    const batch = { id: 1 + Math.floor(random() * 2 ** 52), previous: before.last.id, now, history }
+    const header = { previous: before.last.id, now }
+    // A random id would begin no spans, and a copy with the same seed would use it too.
+    const id = wantsSpans() ? firstCountedId(random, header, records) : randomBatchId(random)
+    const batch = { id, ...header, history }
     this.#bytes.length = 0
     writeBatch(this.#bytes, {
       ...batch,
