@@ -2,13 +2,9 @@ import { encodePage, type Page, type PageRequest } from '../../protocol/history/
 import { writeEntry } from '../../protocol/history/history-entry.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 
-/**
- * Each further page of a linearizable read is confirmed with the quorum, and a slice is not. So its last page may take several slices.
- * A search from the end often stops at its first event, which must not wait for those.
- */
-export function lastPageBytes(request: PageRequest, maxBytes: number): number {
-  const isFromEnd = request.backwards === true && request.until >= Number.MAX_SAFE_INTEGER
-  return request.isLinearizable === true && request.isOfSubscription !== true && !isFromEnd
+/** Each further page of a linearizable read is confirmed with the quorum, and a slice is not. So its last page may take several slices. */
+export function lastPageBytes({ isLinearizable, isOfSubscription }: PageRequest, maxBytes: number): number {
+  return isLinearizable === true && isOfSubscription !== true
     ? Math.max(maxBytes, Math.min(16 * maxBytes, 131_072))
     : maxBytes
 }
