@@ -24,6 +24,7 @@ import type { StoreNodeOptions } from '../node/node-options.ts'
 import type { Purges } from '../node/purge/purges.ts'
 import type { Replica } from '../node/replica/replica.ts'
 import type { CommandGuard, Guarded } from '../node/rpc/command-guard.ts'
+import type { LoadGate } from '../node/rpc/load-gate.ts'
 import type { ResponseRoom } from '../protocol/frame-limit.ts'
 import type { ServePage } from '../node/events/subscription-sessions.ts'
 
@@ -58,6 +59,7 @@ export interface BuiltInParts extends Pick<
   'engine' | 'ordering' | 'authorization' | 'inspector' | 'clock' | 'random' | 'logger'
 > {
   readonly replica: Replica
+  readonly loading: LoadGate
   readonly history: EventHistory
   readonly purges: Pick<Purges, 'answer'>
   readonly survey: Pick<ConsumerSurvey, 'serve'>
@@ -100,7 +102,7 @@ export function builtInRequests(
   parts: BuiltInParts,
   guard: CommandGuard | undefined,
 ): ReadonlyMap<string, BuiltInRequest> {
-  const { replica, history, purges, survey, changes, inspector } = parts
+  const { replica, history, purges, survey, changes, inspector, loading } = parts
   const pageRefusal = (request: CommandRequest, asker: Asker | undefined): Reply | undefined =>
     guard?.refusal(request, asker, { needs: pageNeeds, api: eventsCommand })
   // The caller may have lost its rights while the page waited for events.
@@ -117,7 +119,9 @@ export function builtInRequests(
   const session: BuiltInRead['serve'] = (request, asker, room) => {
     const serve: ServePage = (input, signal, pace) => {
       const added = { ...request, input }
-      return pageRefusal(added, asker) ?? page(added, asker, room, signal, pace)
+      const refusal = pageRefusal(added, asker)
+      if (refusal === undefined) return page(added, asker, room, signal, pace)
+      return loading.isOpen ? refusal : loading.pass().then(() => serve(input, signal, pace))
     }
     return history.sessions.handle(request.input, asker, serve, room.pageBytes)
   }

@@ -5,7 +5,7 @@ import { unwrapped } from '../protocol/system-requests.ts'
 import type { State } from '../state-machine/image/state.ts'
 import { type BuiltInParts, type BuiltInRequest, builtInRequests } from './built-in-requests.ts'
 import type { LeaderTerm } from '../node/leader/leader-term.ts'
-import type { LoadGate } from '../node/rpc/load-gate.ts'
+import { nodeNotReady } from '../protocol/not-executed.ts'
 import type { StoreMeter } from '../node/metrics/store-meter.ts'
 import { CommandGuard } from '../node/rpc/command-guard.ts'
 import { readLocally, type ReadPorts } from '../node/rpc/local-read.ts'
@@ -17,7 +17,6 @@ import type { ResponseRoom } from '../protocol/frame-limit.ts'
 export interface RequestHandlerOptions extends BuiltInParts {
   readonly migrations: MigrationRunner
   readonly meter: StoreMeter | undefined
-  readonly loading: LoadGate
   /** The newest published state. */
   readonly state: () => State
   /** The term that this node leads, if any. */
@@ -49,14 +48,18 @@ export class RequestHandler {
   read(request: CommandRequest, asker: Asker | undefined, room: ResponseRoom): Reply | Promise<Reply> {
     const { engine, loading, state } = this.#options
     const builtIn = this.#builtIn.get(request.command)
+    const onceLoaded = (): Promise<Reply> => loading.pass().then(() => this.read(request, asker, room))
     // Before the authorization, whose rules may come from that state.
     if (!loading.isOpen) {
       loading.assertNoCopy()
       const isUnconfirmed =
         builtIn?.runsOn === 'any' ? builtIn.isUnconfirmed : engine.commands.has(request.command)
-      if (isUnconfirmed === true) return loading.pass().then(() => this.read(request, asker, room))
+      if (isUnconfirmed === true) return onceLoaded()
     }
     const refusal = this.#guard?.refusal(request, asker, builtIn)
+    // A denial ends an iteration for good, so it must not come from rules that are partly loaded.
+    if (refusal !== undefined && !loading.isOpen) return onceLoaded()
+    if (refusal?.kind === 'not-leader') throw nodeNotReady('the node cannot authorize the request yet')
     if (refusal !== undefined) return refusal
     if (builtIn?.runsOn === 'any') return builtIn.serve(request, asker, room)
     return readLocally(engine, state(), askedBy(request, asker), this.#readPorts)
@@ -64,7 +67,9 @@ export class RequestHandler {
 
   /** Handles a command that was addressed to this node as the leader. */
   answer(given: CommandRequest, asker: Asker | undefined, recipient: Recipient): void {
-    const { engine, replica, history, migrations, meter } = this.#options
+    const { engine, replica, history, migrations, meter, loading } = this.#options
+    // A loading node never leads, and its state may still lack the caller's rights.
+    if (!loading.isOpen) return recipient.resolve({ kind: 'not-leader' })
     const request = unwrapped(given, engine)
     const found = this.#builtIn.get(request.command)
     // The name of a read is unknown here. Its rights do not cover the options of a command, such as a condition.
