@@ -32,8 +32,8 @@ import type { ServePage } from '../node/events/subscription-sessions.ts'
 interface BuiltInRead extends Guarded {
   readonly name: string
   readonly runsOn: 'any'
-  /** It reads the node's state without a barrier, so it waits until the node has loaded the store. */
-  readonly isUnconfirmed?: true
+  /** Whether it reads the node's state without a barrier, and so waits until the node has loaded the store. */
+  readonly isUnconfirmed?: (request: CommandRequest) => boolean
   readonly serve: (
     request: CommandRequest,
     asker: Asker | undefined,
@@ -76,6 +76,12 @@ const pageNeeds: Guarded['needs'] = ({ input }, needs) => {
   if (isFromNode === true || isOfReceipts === true) return [clusterAction]
   // A comparison returns events whatever its query says.
   return needs.ofEvents(isComparison === true ? everything : query)
+}
+
+/** Its caller takes the node's last event for the store's. A subscription or a comparison continues later. */
+function isStalePage({ input }: CommandRequest): boolean {
+  const { isLinearizable, isComparison, waitMs } = decodePageRequest(input)
+  return isLinearizable !== true && isComparison !== true && waitMs === 0
 }
 
 const surveyNeeds: Guarded['needs'] = ({ input }, needs) => {
@@ -156,13 +162,13 @@ export function builtInRequests(
   }
   const requests: BuiltInRequest[] = [
     ofChanges,
-    { name: eventsCommand, runsOn: 'any', needs: pageNeeds, serve: page },
+    { name: eventsCommand, runsOn: 'any', needs: pageNeeds, isUnconfirmed: isStalePage, serve: page },
     {
       name: schemaCommand,
       runsOn: 'any',
       needs: pageNeeds,
       api: eventsCommand,
-      isUnconfirmed: true,
+      isUnconfirmed: () => true,
       serve: schema,
     },
     // A session reveals nothing. Each page request in it is authorized as if it had come alone.

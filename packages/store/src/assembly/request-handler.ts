@@ -53,7 +53,7 @@ export class RequestHandler {
     if (!loading.isOpen) {
       loading.assertNoCopy()
       const isUnconfirmed =
-        builtIn?.runsOn === 'any' ? builtIn.isUnconfirmed : engine.commands.has(request.command)
+        builtIn?.runsOn === 'any' ? builtIn.isUnconfirmed?.(request) : engine.commands.has(request.command)
       if (isUnconfirmed === true) return onceLoaded()
     }
     const refusal = this.#guard?.refusal(request, asker, builtIn)
