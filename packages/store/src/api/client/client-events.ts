@@ -1,4 +1,4 @@
-import type { Random } from '@quorate/base'
+import type { Clock, Random } from '@quorate/base'
 import type { Caller } from '../../client/calls/caller.ts'
 import { openReader } from '../../client/events/open-reader.ts'
 import { comparingCaller } from '../../client/events/tags/comparing-caller.ts'
@@ -14,11 +14,21 @@ export interface ClientEventsOptions extends Omit<TransferOptions, 'ask'> {
   readonly leader: Pick<Caller, 'call'>
   readonly random: Random
   readonly closed: AbortSignal
+  /** See `closingClock`. */
+  readonly pauses: Clock
 }
 
 /** A client's reader of events, and its caller of commands, whose conditions and erasures may need that reader. */
-export function clientEvents({ catalog, nodes, leader, random, closed, ...pacing }: ClientEventsOptions) {
-  const { clock, logger, timeoutMs } = pacing
+export function clientEvents({
+  catalog,
+  nodes,
+  leader,
+  random,
+  closed,
+  pauses: clock,
+  ...pacing
+}: ClientEventsOptions) {
+  const { logger, timeoutMs } = pacing
   const source = clientPages(nodes.places, nodes.askPlace, pacing, closed, nodes.lost.preferredTo)
   const ports = { catalog, source, isRemote: true, waitMs: timeoutMs / 2, clock, random, logger }
   let erasures = 0

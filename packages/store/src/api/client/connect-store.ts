@@ -15,6 +15,7 @@ import { clientEvents } from './client-events.ts'
 import { clientMembers } from './client-members.ts'
 import { type ClientOptions, parseClientOptions } from './client-options.ts'
 import { clientReads } from './client-reads.ts'
+import { closingClock } from './closing-clock.ts'
 import { KnownNodes } from './known-nodes.ts'
 import { LeaderRoute } from './leader-route.ts'
 import { NodeConnections, watchedTransport } from './node-connections.ts'
@@ -41,6 +42,7 @@ export function connectStore<D extends Definition>(
   const engine = engineOf<D>(definition)
   const closing = new AbortController()
   const closed = closing.signal
+  const pauses = closingClock(clock, closed)
   const pacing = { clock, logger: limitRepeats(logger, clock), timeoutMs }
   const tracer = new Tracer({ clock, logger })
 
@@ -67,6 +69,7 @@ export function connectStore<D extends Definition>(
     leader,
     random,
     closed,
+    pauses,
   })
   const { survey } = reads
   const consumers = new Consumers({
@@ -109,7 +112,7 @@ export function connectStore<D extends Definition>(
       loadEntity({ plans: engine.entities, reader, ports }, entity, key),
     read: commandsOf(engine, reads.reader, { logger, tracer }).execute,
     changes: (chosen) => changes.read(chosen),
-    purge: ({ signal } = {}) => awaitPurge(leader, clock, signal),
+    purge: ({ signal } = {}) => awaitPurge(leader, pauses, signal),
     view: reads.view,
     status: reads.status,
     members: clientMembers({ clock, timeoutMs, signal: closed, leader, send: nodes.askOwn }),

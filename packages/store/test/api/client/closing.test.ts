@@ -30,3 +30,15 @@ t.test('a closed client keeps no timer of a retry', async (t) => {
   t.equal(timers.size, 0)
   t.match(await call, /^STORE_(CLOSED|OUTCOME_UNKNOWN)$/)
 })
+
+t.test('a subscription that backs off ends with its client', async (t) => {
+  const { clock, connect, stop } = await threeVoters(t)
+  await stop(1)
+  const { client, timers } = connect(['n1'])
+  const events = Array.fromAsync(client.subscribe())
+  await clock.advance(5_000)
+  await client.close()
+  await clock.advance(0)
+  t.equal(timers.size, 0)
+  t.same(await clock.settle(events), [])
+})
