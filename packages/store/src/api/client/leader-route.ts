@@ -1,9 +1,9 @@
 import type { Clock, Random } from '@quorate/base'
 import { type Address, TransportError } from '@quorate/transport'
-import { Caller, type Explanation } from '../../client/calls/caller.ts'
+import { Caller, explained, type Explanation } from '../../client/calls/caller.ts'
 import { Forwarder } from '../../client/calls/forwarder.ts'
 import { overdueMs, overdueStepMs, Resends } from '../../client/calls/resends.ts'
-import type { StoreError } from '../../errors.ts'
+import { StoreError } from '../../errors.ts'
 import type { KnownLeader } from '../../protocol/messages/leader-message.ts'
 import { Answer, type CommandRequest, type Recipient } from '../../protocol/reply.ts'
 import type { KnownNodes } from './known-nodes.ts'
@@ -75,10 +75,17 @@ export class LeaderRoute {
     this.#finder.search()
   }
 
-  /** Keeps a search from ending while `request` is pending. */
-  whileWaiting<Result>(request: Promise<Result>): Promise<Result> {
+  /** Keeps a search from ending while `request` is pending, and explains why it has found no leader. */
+  async whileWaiting<Result>(request: Promise<Result>): Promise<Result> {
     this.#waiting += 1
-    return request.finally(() => (this.#waiting -= 1))
+    try {
+      return await request
+    } catch (error) {
+      const isLeaderless = error instanceof StoreError && error.code === 'STORE_NO_LEADER'
+      throw isLeaderless ? explained(error, this.#explanation) : error
+    } finally {
+      this.#waiting -= 1
+    }
   }
 
   close(why: StoreError): void {

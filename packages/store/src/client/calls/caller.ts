@@ -341,7 +341,8 @@ export class Caller {
   }
 }
 
-function explained(error: StoreError, explanation: Explanation | undefined): StoreError {
+/** `error` with what may have kept its call from the leader. */
+export function explained(error: StoreError, explanation: Explanation | undefined): StoreError {
   if (explanation === undefined) return error
   const { text, cause } = explanation
   return new StoreError(error.code, `${error.message} (${text})`, error.details, cause && { cause })

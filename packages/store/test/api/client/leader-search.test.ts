@@ -61,3 +61,10 @@ t.test('a writer finds the target of a move among its peers', async (t) => {
   t.same(outcomes.slice(3), [undefined, undefined, undefined])
   t.ok(nodes[4].image.notes.get(15))
 })
+
+t.test('a request about members names the failure that hides the leader', async (t) => {
+  const { clock, connect } = await threeVoters(t)
+  const { client } = connect(['n1'], { clusterId: 'other' })
+  const error = await clock.settle(client.members.list().catch((thrown: unknown) => thrown))
+  t.match(error, { code: 'STORE_NO_LEADER', cause: { code: 'INCONSISTENT_CLUSTER_ID' } })
+})
