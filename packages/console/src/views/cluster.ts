@@ -2,6 +2,7 @@ import type { ReplicasHealth } from '@quorate/broker'
 import type { ControllerImage } from '@quorate/controller'
 import { addressOfEndPoint } from '@quorate/controller/internal'
 import { onCluster } from '@quorate/monitor/internal'
+import { isLoading } from '@quorate/store/internal'
 import { z } from 'zod'
 import type { NodeSample } from '../metadata/quorum-sampler.ts'
 import type { ClusterPage, NodeRow, Problem } from '../pages.ts'
@@ -9,6 +10,11 @@ import { view } from './view.ts'
 
 /** A node that is further behind than this is a problem. */
 const maxLagMs = 5_000
+
+const loading: Problem = {
+  severity: 'warning',
+  text: 'This node has not loaded the metadata yet, so this page is incomplete.',
+}
 
 export const cluster = view({
   query: z.strictObject({}),
@@ -33,11 +39,12 @@ export const cluster = view({
       underReplicated: rows.underReplicated.total,
       nodes,
     }
+    const problems = [...problemsOf(summary), ...(isLoading(store) ? [loading] : [])]
     const asked = nodes.filter(({ roles, status }) => roles.includes('broker') && status === 'up')
     const storage = await Promise.all(
       asked.map(async ({ id }) => storageProblems(id, await brokers.health(id))),
     )
-    return { ...summary, problems: [...problemsOf(summary), ...storage.flat()], lag: quorum.history() }
+    return { ...summary, problems: [...problems, ...storage.flat()], lag: quorum.history() }
   },
 })
 

@@ -134,6 +134,8 @@ const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
     needs: () => [onCluster('describe')],
     async read({ search = '' }, sources, viewer) {
       const { store } = sources
+      if (store.isLoading())
+        throw new ConsoleError('CONSOLE_UNAVAILABLE', 'This node has not loaded the store yet.')
       const all = (await store.consumers()).filter(({ name }) => name.includes(search))
       let messagesLeft = seesData(sources, viewer) && store.isReady() ? maxMessages : 0
       const completed = (consumer: ConsumerInfo): ConsumerInfo | Promise<ConsumerInfo> =>

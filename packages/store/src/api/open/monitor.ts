@@ -48,6 +48,8 @@ export interface MonitoredStore extends MonitoredOptions {
   readonly nodeId: number
   readonly failed: Promise<Error>
   isReady(): boolean
+  /** Whether its image is still incomplete. */
+  isLoading(): boolean
   /** The node is never ready again. */
   drain(): void
   /** @throws STORE_CLOSED; NODE_NOT_READY while a member opens */
@@ -76,6 +78,7 @@ export function monitored(node: StoreNode<any>, options: MonitoredOptions): Moni
     nodeId: node.parts.ordering.nodeId,
     failed: node.failed,
     isReady: () => handedOver.has(node) && node.isReady,
+    isLoading: () => !node.loading.isOpen,
     drain: () => node.drain(),
     status: () => node.status(),
     consumers: () => node.survey.known(),
