@@ -14,9 +14,9 @@ export async function run(world: World): Promise<void> {
   let client = connect()
   const load = async (id: number, expected: number): Promise<void> =>
     assert.equal((await client.load(length, { id })).state, expected)
-  async function reconnect(): Promise<void> {
+  async function reconnect(peer?: 2): Promise<void> {
     await world.close(client)
-    client = connect()
+    client = connect(peer)
     await client.execute.get({ id: -1 })
   }
   await world.step('a short-lived client connects and loads 100 KB', () => load(0, 100_000))
@@ -38,4 +38,9 @@ export async function run(world: World): Promise<void> {
     }),
   )
   await events.return?.()
+
+  await reconnect(2)
+  await world.step('100 KB of events backwards, at a follower', async () =>
+    assert.equal((await Array.fromAsync(client.events({ tags: ['note:0'], backwards: true }))).length, 101),
+  )
 }

@@ -17,7 +17,8 @@ export interface Quorum<D extends Definition> {
   /** Opens a node on its directory, on the host `node-ID`. Ids above 3 can join. */
   readonly open: (id: number) => Promise<Store<D>>
   readonly observe: (host?: string) => Promise<Store<D>>
-  readonly connect: () => StoreClient<D>
+  /** @param only - its one peer @default all voters */
+  readonly connect: (only?: keyof typeof peers) => StoreClient<D>
 }
 
 export async function openQuorum<D extends Definition>(
@@ -50,7 +51,8 @@ export async function openQuorum<D extends Definition>(
     voters,
     open,
     observe: (host = 'observer') => openOn(host),
-    connect: () => world.own(connectStore<D>(definition, on('client'))),
+    connect: (only) =>
+      world.own(connectStore<D>(definition, { ...on('client'), ...(only && { peers: [peers[only]] }) })),
   }
 }
 
