@@ -6,7 +6,14 @@ import {
   openMemoryLog,
   openMemorySnapshots,
 } from '@quorate/log/memory'
-import { type NodeId, openRaft, type RaftRequest, type RaftResponse, type StateMachine } from '@quorate/raft'
+import {
+  type NodeId,
+  openRaft,
+  type RaftRequest,
+  type RaftResponse,
+  type RaftTransport,
+  type StateMachine,
+} from '@quorate/raft'
 import { openStore, type Store, type StoreAuthorization, type StoreOptions } from '@quorate/store'
 import { openLink, RaftOrdering } from '@quorate/store/testing'
 import { networkTransport } from '../machine/network-transport.ts'
@@ -132,7 +139,11 @@ export class Voter {
       joins: founders === undefined,
       log,
       snapshots: await openMemorySnapshots({ directory: this.#snapshots }),
-      transport: network.channel<RaftRequest, RaftResponse>(id, clock, 'raft'),
+      transport: {
+        ...network.channel<RaftRequest, RaftResponse>(id, clock, 'raft'),
+        // The store forwards requests over the link, which learns the addresses of other voters from Raft.
+        meet: (voter, endpoints) => link.quorum.meet?.(voter, endpoints),
+      } satisfies RaftTransport,
     }
     async function* slowly(contents: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
       reach.snapshotsInstalled += 1
