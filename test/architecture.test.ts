@@ -375,7 +375,7 @@ t.test('the code of a client imports nothing that only a node runs', async (t) =
 
 t.test('nothing in src/ imports deprecated code, apart from the listed exceptions', async (t) => {
   const exceptions = new Set([
-    // These commands serve the clients and the `--json` keys of release ef621f8.
+    // These commands serve the clients and the `--json` keys of release 0.1.
     'packages/server/src/cli/commands/describe.ts',
     'packages/server/src/cli/commands/start.ts',
     // The log keeps its few deprecated lines in src/compat/.

@@ -1,4 +1,4 @@
-/** The published entry point: the current API, and the deprecated API of release ef621f8. */
+/** The published entry point: the current API, and the deprecated API of release 0.1. */
 export * from './src/index.ts'
 export * from './compat/index.ts'
 // Both define these names. The overloads in compat/ accept the current form too.

@@ -25,7 +25,7 @@ const writers = join(release.root, 'torture', 'compatibility', 'data')
 cpSync(join(import.meta.dirname, 'data'), writers, { recursive: true })
 // A fixture may continue an earlier recording. It reads this checkout's, because older clones have them unpacked.
 symlinkSync(releases, join(writers, '..', 'releases'))
-// Releases up to c3848d5 have no test kit. It only starts servers and polls, so this checkout's will do.
+// Releases up to 0.3 have no test kit. It only starts servers and polls, so this checkout's will do.
 const testkit = join(release.root, 'torture', 'node_modules', '@quorate', 'testkit')
 if (!existsSync(testkit)) symlinkSync(join(root, 'testkit'), testkit)
 const data = join(release.directory, 'data')

@@ -27,7 +27,7 @@ t.test('the internal entry points are not recorded', async (t) => {
   )
 })
 
-t.test('no release after 9bc87017 has recorded the parts of a node', async (t) => {
+t.test('no release after 0.5 has recorded the parts of a node', async (t) => {
   const recording = releases.filter((file) =>
     readFileSync(join(import.meta.dirname, file), 'utf8').includes(`"${closedEntryPoint}`),
   )

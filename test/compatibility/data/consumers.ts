@@ -32,7 +32,7 @@ export const consumers: Fixture = {
     await store.execute.post({ user: 'cyd', text: 'waits' })
   },
   async read(path) {
-    // Release 9bc87017 has recorded no query.
+    // Release 0.5 has recorded no query.
     using seen = observed('STORE_CONSUMER_QUERY_CHANGED')
     await using store = await openStore(shop, { path, ...onDay(1), ...seen.options })
     const handled: unknown[] = []

@@ -148,7 +148,7 @@ export const history: Fixture = {
   },
 }
 
-/** The leader does not rewrite a history with an event that it cannot decode, so the index of bfdfcf1 stays in use. */
+/** The leader does not rewrite a history with an event that it cannot decode, so the index of release 0.4 stays in use. */
 function withoutRewrite() {
   const fail = (): never => assert.fail('this version cannot read the first deposits')
   const { Opened, Transferred, Charged, accounts, audit, transfer } = ledger
@@ -160,7 +160,7 @@ function withoutRewrite() {
   return { accounts, Opened, Deposited, Transferred, Charged, audit, transfer }
 }
 
-/** The LevelDB index of bfdfcf1, which a later release has continued. It still has that release's checkpoint. */
+/** The LevelDB index of release 0.4, which a later release has continued. It still has that release's checkpoint. */
 export const continuedIndex: Fixture = {
   async write(path) {
     cpSync(recordedPath('bfdfcf1', 'history/store'), path, { recursive: true })

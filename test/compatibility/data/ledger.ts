@@ -1,5 +1,5 @@
 /**
- * The application of the history fixtures. Release bfdfcf1 stored a hash of the text of `tags`, of the upcast and of the
+ * The application of the history fixtures. Release 0.4 stored a hash of the text of `tags`, of the upcast and of the
  * projection's handlers, so an edit of those functions makes the recorded index and checkpoint obsolete.
  */
 import { command, event, projection, refuse, scope, table, upcast } from '@quorate/store'

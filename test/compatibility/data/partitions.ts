@@ -55,7 +55,7 @@ async function connect({ bootstrapServers: brokers }: KafkaCluster) {
   }
 }
 
-/** The fields that a checkpoint has had since c3848d5. */
+/** The fields that a checkpoint has had since release 0.3. */
 function recordedFields(checkpoint: Checkpoint) {
   const { transactions: _, aborts: _1, indexedOffset: _2, markerEndOffset: _3, ...fields } = checkpoint
   const { markerOffset: _4, ...cleaner } = checkpoint.cleaner

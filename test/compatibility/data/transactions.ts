@@ -13,7 +13,7 @@ import type { Fixture } from './fixture.ts'
 
 const topics = ['orders', 'invoices']
 const foreverMs = 100 * 365 * 86_400_000
-/** Has the id and epoch of a producer whose transaction has timed out. Releases up to bfdfcf1 fenced it. */
+/** Has the id and epoch of a producer whose transaction has timed out. Releases up to 0.4 fenced it. */
 const timedOutFile = 'timed-out.json'
 const timestamp = '1700000000123'
 

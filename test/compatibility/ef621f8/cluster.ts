@@ -5,13 +5,13 @@ import { freePort } from '@quorate/base/testing'
 import { runProgram } from '../../../packages/server/src/cli/program.ts'
 import { recordedPath } from '../data/recordings.ts'
 
-/** Copies a fixture that ef621f8 wrote to `target`. @returns `target` */
+/** Copies a fixture that release 0.1 wrote to `target`. @returns `target` */
 export function copyFixture(name: string, target: string): string {
   cpSync(recordedPath('ef621f8', name), target, { recursive: true })
   return target
 }
 
-/** What ef621f8 printed for `command --json` while the fixture's cluster ran. */
+/** What release 0.1 printed for `command --json` while the fixture's cluster ran. */
 export function recorded(name: string, command: string): unknown {
   return JSON.parse(readFileSync(recordedPath('ef621f8', `${name}.json`), 'utf8'))[command]
 }

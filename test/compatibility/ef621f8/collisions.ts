@@ -1,6 +1,6 @@
 import type { Surface } from '../surface/surface.ts'
 
-/** Type names that ed1aa57 gave another meaning. The old type is exported with the prefix `Legacy`. */
+/** Type names that release 0.2 gave another meaning. The old type is exported with the prefix `Legacy`. */
 const renamedTypes: Readonly<Record<string, readonly string[]>> = {
   '@quorate/store': ['Change', 'RecordOf', 'Store', 'StoreOptions'],
   '@quorate/controller': ['Controller'],
@@ -17,17 +17,17 @@ const renamedTypes: Readonly<Record<string, readonly string[]>> = {
   '@quorate/transport': ['Logger'],
 }
 
-/** Members of ef621f8's types that today's types lack. docs/reference/deprecated.md lists each. */
+/** Members of release 0.1's types that today's types lack. docs/reference/deprecated.md lists each. */
 const lostMembers: readonly RegExp[] = [
   // Today's `Logger` has four methods. Loggers with more are still accepted.
   /(logger|Logger )\.(trace|fatal|child)\b/,
   // It still accepts a whole batch, but requires only two fields.
   /^@quorate\/log nextOffset \(0\)\./,
-  // Only the memory log calls this method, and ed1aa57 changed its argument.
+  // Only the memory log calls this method, and release 0.2 changed its argument.
   /^@quorate\/log\/memory type MemoryStorage \.apply\(0\)\./,
 ]
 
-/** The surface of ef621f8 as today's packages must offer it. */
+/** The surface of release 0.1 as today's packages must offer it. */
 export function withoutCollisions(released: Surface): Surface {
   const entries = Object.entries(released).map(([name, members]) => {
     const [entry = '', kind, type = ''] = name.split(' ')

@@ -2,7 +2,7 @@ import { type Controller, controller } from '@quorate/controller'
 import { openDirectory } from '@quorate/server'
 import { openStopped } from '@quorate/store'
 
-/** Opens a node's directory, and describes its metadata as ef621f8's `describe topics` and `describe brokers` do. */
+/** Opens a node's directory, and describes its metadata as release 0.1's `describe topics` and `describe brokers` do. */
 export async function migratedMetadata(directory: string, nodeId: number) {
   await using opened = await openDirectory(directory, { nodeId })
   await using stopped = await openStopped<Controller>(controller, { path: opened.metadataPath })

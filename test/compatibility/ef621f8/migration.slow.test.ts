@@ -40,7 +40,7 @@ t.test('a single node starts, leads its partitions, and keeps new writes across 
   const path = copyFixture('single-node', t.testdir())
   const directory = join(path, 'node-1')
   t.match(await quorate(['log', 'dump', '--directory', directory, '--verify']), /batches/)
-  await t.rejects(quorate(['dump', directory]), /layout of release ef621f8/)
+  await t.rejects(quorate(['dump', directory]), /layout of release 0.1/)
   const again = await formatDirectory({ directory, clusterId: 'fixture', nodeId: 1, ignoreFormatted: true })
   t.equal(again.created, false)
   for (const expected of [2 + 4, 2 + 5]) {
@@ -63,7 +63,7 @@ t.test('a directory that cannot be migrated is refused, and its identity is unch
         rmSync(join(directory, 'log'), { recursive: true })
         copyFixture('defined-store', join(directory, 'log'))
       },
-      /holds no metadata of release ef621f8/,
+      /holds no metadata of release 0.1/,
     ],
     occupied: [
       (directory) => {

@@ -53,7 +53,7 @@ t.test('a store opens whole through defineStore, and the refusal of the new call
   t.same(await addApple(path), { apples: 9, pears: 5 })
 })
 
-t.test('both stores open where ed1aa57 wrote a new one beside the old', async (t) => {
+t.test('both stores open where release 0.2 wrote a new one beside the old', async (t) => {
   const path = copyFixture('two-stores', t.testdir())
   t.same(await addApple(path), { apples: 8, pears: 5 })
   await using store = await openStore(
@@ -63,7 +63,7 @@ t.test('both stores open where ed1aa57 wrote a new one beside the old', async (t
   t.same([...store.image.rows], [{ key: 'new', value: 1 }])
 })
 
-/** Runs a node as programs of ef621f8 did, and creates a topic. */
+/** Runs a node as programs of release 0.1 did, and creates a topic. */
 async function runOldNode(directory: string, topic: string): Promise<void> {
   await using opened = await server.openDirectory(directory, { nodeId: 1 })
   const network = memoryNetwork()

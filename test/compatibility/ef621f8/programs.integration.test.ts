@@ -38,7 +38,7 @@ const programs: readonly (readonly [string, RegExp?])[] = [
 ]
 
 for (const [program, expected] of programs) {
-  t.test(`${program} of ef621f8 runs unchanged`, async (t) => {
+  t.test(`${program} of release 0.1 runs unchanged`, async (t) => {
     const { failed, output } = await run(program)
     t.notOk(failed, failed ? output : 'it exits with 0')
     t.notMatch(output, /from undefined/)

@@ -1,7 +1,7 @@
 import type { Surface } from './surface.ts'
 
 /**
- * The entry point whose recorded surface stays as release 9bc87017 left it. It exposes the parts of a store's node, and another
+ * The entry point whose recorded surface stays as release 0.5 left it. It exposes the parts of a store's node, and another
  * recording would make each new member of those permanent.
  */
 export const closedEntryPoint = '@quorate/store/testing'

@@ -13,7 +13,7 @@ const keysOf = (schema: Schema): string[] => schemaFields(schema).map(({ name })
 export async function programSurface(root: string): Promise<Surface> {
   const load = (file: string) => import(pathToFileURL(join(root, 'packages/server/src', file)).href)
   const { buildProgram } = await load('cli/program.ts')
-  // Release ef621f8 has no schemas of its output; ef621f8/json-keys.test.ts checks its keys.
+  // Release 0.1 has no schemas of its output; ef621f8/json-keys.test.ts checks its keys.
   const { commandOutputs = {} } = await load('index.ts')
   const { configSchema } = await load('config/schema.ts')
   const outputs = Object.entries<Schema>(commandOutputs)

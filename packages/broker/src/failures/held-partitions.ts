@@ -15,7 +15,7 @@ export function* inRequests<Item>(items: readonly Item[]): Generator<Item[], voi
     yield items.slice(from, from + maxPartitionsInRequest)
 }
 
-/** Calls the controller's `holdPartitions`, at least once. A controller of c3848d5 does not have it, and nothing is held then. */
+/** Calls the controller's `holdPartitions`, at least once. A controller of release 0.3 does not have it, and nothing is held then. */
 export async function holdPartitions(
   { execute }: Controllers,
   names: readonly PartitionName[],

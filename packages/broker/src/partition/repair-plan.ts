@@ -41,7 +41,7 @@ export function nextStep(
 }
 
 /**
- * Whether the controller must be told of the damage, or told again. A controller of c3848d5 does not start a new leader epoch for
+ * Whether the controller must be told of the damage, or told again. A controller of release 0.3 does not start a new leader epoch for
  * it, so the leader may have added the replica back to the ISR.
  */
 export function mustReport(repair: Repair, partition: Partition, brokerId: number): boolean {

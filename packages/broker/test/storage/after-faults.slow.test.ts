@@ -290,7 +290,7 @@ t.test('every name that version 1 accepted opens', async (t) => {
 })
 
 t.test(
-  'a witness that bfdfcf1 did not advance during a rollback causes no doubt, and catches up',
+  'a witness that release 0.4 did not advance during a rollback causes no doubt, and catches up',
   async (t) => {
     const path = await killed(t, { isFlushed: false })
     const witness = join(path, 'journal+end')

@@ -12,7 +12,7 @@ const batches = Array.from({ length: 9 }, (_, index) => ({
   payload: randomBytes(300_000),
 }))
 
-/** The storage as c3848d5 keeps it. */
+/** The storage as release 0.3 keeps it. */
 async function writeLogSet(path: string): Promise<void> {
   await createLogSet({ path })
   await using set = await openLogSet({ path })

@@ -58,5 +58,5 @@ export async function storePathOf(directory: string): Promise<string> {
   if (await exists(metadata)) return metadata
   if (!(await exists(identity)) || !(await hasOldLog(directory))) return directory
   const action = 'Start the node once to migrate it, or use quorate log dump'
-  throw new ServerError('USAGE', `${directory} has the layout of release ef621f8`, action)
+  throw new ServerError('USAGE', `${directory} has the layout of release 0.1`, action)
 }

@@ -13,7 +13,7 @@ export const clusterId = z.string().regex(/^[A-Za-z0-9_-]{1,64}$/)
 /** The part of the identity that the metadata store does not hold. */
 const identitySchema = z.strictObject({ version: z.literal(1), clusterId })
 
-/** Release ef621f8 kept the whole identity in this file, under the same version number. */
+/** Release 0.1 kept the whole identity in this file, under the same version number. */
 const oldIdentitySchema = identitySchema.extend({
   nodeId: z.int().min(0),
   directoryId: z.string().min(1).max(64),
@@ -65,12 +65,12 @@ export function writeClusterId(directory: string, id: string): Promise<void> {
   return replaceFile(layoutOf(directory).identity, Buffer.from(text))
 }
 
-/** Whether the identity of the formatted `directory` is in the form of release ef621f8. */
+/** Whether the identity of the formatted `directory` is in the form of release 0.1. */
 export async function hasOldIdentity(directory: string): Promise<boolean> {
   return oldIdentitySchema.safeParse(parseJson(await readFile(layoutOf(directory).identity, 'utf8'))).success
 }
 
-/** Writes the identity in the form of release ef621f8, atomically and durably. */
+/** Writes the identity in the form of release 0.1, atomically and durably. */
 export function writeOldIdentity(directory: string, { joins, ...identity }: Identity): Promise<void> {
   const text = `${JSON.stringify({ version: 1, ...identity, ...(joins && { joins }) }, undefined, 2)}\n`
   return replaceFile(layoutOf(directory).identity, Buffer.from(text))

@@ -1,4 +1,4 @@
-/** The prefixes of release c3848d5 that differ from the JMX exporter's. Both are served, because dashboards use the old ones. */
+/** The prefixes of release 0.3 that differ from the JMX exporter's. Both are served, because dashboards use the old ones. */
 const oldPrefixes = [
   ['kafka_server_raft_metrics_', 'kafka_server_raftmetrics_'],
   ['kafka_server_broker_metadata_metrics_', 'kafka_server_brokermetadatametrics_'],

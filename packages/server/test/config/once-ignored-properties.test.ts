@@ -16,7 +16,7 @@ for (const line of [
   'transaction.state.log.num.partitions=2000',
   'transaction.max.timeout.ms=${TXN}',
 ]) {
-  t.test(`${line}, which c3848d5 ignored, is skipped with a warning`, async (t) => {
+  t.test(`${line}, which release 0.3 ignored, is skipped with a warning`, async (t) => {
     const path = join(t.testdir({ 'server.properties': valid + line }), 'server.properties')
     const { config, warnings } = loadCheckedConfig(path)
     t.same(config.kafka, parseConfig(valid, path).kafka)

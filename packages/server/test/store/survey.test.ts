@@ -41,7 +41,7 @@ t.test('one address shows the problems of every member, and no other is asked', 
   t.match(surveyView(found), /^node 1: STORE_DISK_FULL since .*: the disk is full$/m)
 })
 
-t.test('members of release 84fcca8f are asked, and a follower among them can close the gate', async (t) => {
+t.test('members of release 0.6 are asked, and a follower among them can close the gate', async (t) => {
   const members = [member(1), member(2), member(3)]
   const status = async (address?: string) => {
     const nodeId = Number(address!.at(-1))

@@ -12,7 +12,7 @@ import type { Section } from './table-stack.ts'
 /** What a checkpoint records about the contents of a table, beside its entries. */
 export interface SavedTable {
   readonly size: number
-  /** The total size of the rows' records. It does not count the rows that release 9bc87017 wrote. */
+  /** The total size of the rows' records. It does not count the rows that release 0.5 wrote. */
   readonly bytes?: number
   readonly hasCarried: boolean
   /** Present while the table's migration is incomplete. */
@@ -50,9 +50,9 @@ interface StoredLayout {
 
 /** What the header of a checkpoint has about the tables. docs/formats/tables.md describes it. */
 export interface TablesHeader {
-  /** Release 9bc87017 resumes a checkpoint only if this equals the fingerprint of its own definition. */
+  /** Release 0.5 resumes a checkpoint only if this equals the fingerprint of its own definition. */
   readonly fingerprint?: string | undefined
-  /** Absent in the checkpoints of release 9bc87017. */
+  /** Absent in the checkpoints of release 0.5. */
   readonly layout?: StoredLayout
   readonly tables: readonly SavedTable[]
 }
@@ -64,7 +64,7 @@ export interface Placement {
   readonly sections: readonly Section[]
 }
 
-/** Release 84fcca8f would leave stale rows in a covering index. It knows only `plain`, and builds other files again. */
+/** Release 0.6 would leave stale rows in a covering index. It knows only `plain`, and builds other files again. */
 const versions = { plain: 2, covering: 3 } as const
 /** A key has two bytes for its section. */
 const maxSections = 65_535

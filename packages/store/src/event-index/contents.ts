@@ -29,7 +29,7 @@ export const pageBytes = 1_048_576
 /** Identifies what a checkpoint of a projection holds. */
 export interface CheckpointHeader {
   readonly fingerprint: string
-  /** Changes with the fields and the tags of its events. Release bfdfcf1 stored none. */
+  /** Changes with the fields and the tags of its events. Release 0.4 stored none. */
   readonly events?: string | undefined
   readonly offset: number
 }

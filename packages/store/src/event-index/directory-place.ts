@@ -21,7 +21,7 @@ export function directoryPlace(parent: string): Required<Omit<NodePlace, 'releas
     async open(isFresh, slot) {
       const path = pathOf(slot)
       if (isFresh) await remove(path)
-      // Release bfdfcf1 has written last, also if it has found the files of a later release here.
+      // Release 0.4 has written last, also if it has found the files of a later release here.
       if (await exists(join(path, 'CURRENT'))) return openLevelStorage(path)
       await makeDirectory(path)
       return new DiskFiles(path)

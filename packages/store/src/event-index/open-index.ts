@@ -16,7 +16,7 @@ interface Saved {
   readonly sizes?: EventIndex['sizes']
   /** See `ErasedEvents.first`. */
   readonly firstErasure?: number | undefined
-  /** Release bfdfcf1 stored this in place of the three before: `EventCatalog.fingerprints` of its definition. */
+  /** Release 0.4 stored this in place of the three before: `EventCatalog.fingerprints` of its definition. */
   readonly fingerprints?: EventCatalog['fingerprints']
 }
 
@@ -135,7 +135,7 @@ export function linkByName(
     if (!catalog.taggers.has(typeId)) registry.link([typeId, ...(catalog.typeIdsOf(name) ?? [])])
 }
 
-/** The registry for an index of release bfdfcf1; undefined if that has listed events under no tag because it did not know them. */
+/** The registry for an index of release 0.4; undefined if that has listed events under no tag because it did not know them. */
 function adopted(
   index: EventIndex,
   { fingerprints = {} }: Saved,

@@ -2,7 +2,7 @@ import type { Files } from '../sorted-files/files.ts'
 
 export { DamagedError as IndexDamagedError } from '../sorted-files/files.ts'
 
-/** A key-value database for the index, as release bfdfcf1 keeps it. It need not detect damage. */
+/** A key-value database for the index, as release 0.4 keeps it. It need not detect damage. */
 export interface IndexStorage {
   get(key: string): Uint8Array | undefined
   /** Reads without blocking the event loop. */

@@ -20,7 +20,7 @@ export interface EarlierSnapshot {
   readonly contents: AsyncIterable<Uint8Array>
 }
 
-/** What earlier releases lack: permanent history up to c3848d5, stored tags up to bfdfcf1, and keys, deadlines and pauses of consumers up to 9bc87017. */
+/** What earlier releases lack: permanent history up to 0.3, stored tags up to 0.4, and keys, deadlines and pauses of consumers up to 0.5. */
 export type ReleaseFeature = 'history' | 'stored-tags' | 'consumer-options'
 
 /** The current leader. */

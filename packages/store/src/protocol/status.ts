@@ -74,7 +74,7 @@ export interface StoreStatus {
 /** What a node tells another for its status. */
 export interface Readiness extends Pick<StoreStatus, 'offset' | 'ready'> {
   readonly directoryId: string
-  /** The voters that have long not responded at their addresses. Release 84fcca8f knows them only on the leader. */
+  /** The voters that have long not responded at their addresses. Release 0.6 knows them only on the leader. */
   readonly unreachable?: readonly number[] | undefined
   /** These two are sent from version 2 on. */
   readonly quorumId?: string | undefined

@@ -10,7 +10,7 @@ import type { CommandRequest } from './reply.ts'
 
 /** The name has a prefix, so that a leader without consumers refuses the command instead of running it without the position. */
 const prefix = `${consumerCommand}.`
-/** For an advance with `needsWrite`. A leader of 9bc87017 would ignore the fields that it does not know. */
+/** For an advance with `needsWrite`. A leader of release 0.5 would ignore the fields that it does not know. */
 const secondPrefix = `${consumersCommand}.`
 
 /** The name and the input under which a command commits together with the position of a consumer. */

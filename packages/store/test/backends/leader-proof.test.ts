@@ -38,7 +38,7 @@ function proofWith(respond: () => Promise<Uint8Array>) {
   return { clock, proof, outcome, append }
 }
 
-t.test('a leader of release 84fcca8f is proven by its first entry after the mark', async (t) => {
+t.test('a leader of release 0.6 is proven by its first entry after the mark', async (t) => {
   const { proof, append } = proofWith(async () => olderResponse)
   await append(1, 7)
   await append(2, guestId)
@@ -48,7 +48,7 @@ t.test('a leader of release 84fcca8f is proven by its first entry after the mark
   t.ok(proof.isProven)
 })
 
-t.test('a silent leader of release 84fcca8f counts as unreachable after the timeout', async (t) => {
+t.test('a silent leader of release 0.6 counts as unreachable after the timeout', async (t) => {
   const { clock, outcome, append } = proofWith(async () => olderResponse)
   await append(1, guestId)
   await clock.advance(3_000)

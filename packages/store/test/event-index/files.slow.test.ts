@@ -77,7 +77,7 @@ for (const kind of ['events-', 'receipts-']) {
 t.test('an index in a key-value database keeps serving', async (t) => {
   const [path, random] = [t.testdir(), seededRandom(1)]
   await (await openHistory(path)).close()
-  // Release bfdfcf1 creates its database among the files of a later release.
+  // Release 0.4 creates its database among the files of a later release.
   await (await openLevelStorage(`${path}/event-index`)).close()
   await using store = await openHistory(path)
   for (let writes = 0; writes < 10; writes++) await writeNext(store)

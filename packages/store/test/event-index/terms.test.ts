@@ -4,7 +4,7 @@ import { TagList } from '../../src/protocol/history/tag-list.ts'
 
 const terms = new Terms({ secret: [1, 2], hashBits: 46, types: [] })
 const tags = ['', 'order:7', 'é', 'ü😀x', 'x'.repeat(255)]
-/** What release 84fcca8f has stored for them, and for one key. */
+/** What release 0.6 has stored for them, and for one key. */
 const stored = [
   87_292_292_889_907, 132_209_070_198_150, 127_611_731_554_109, 129_868_395_658_410, 132_356_008_957_074,
   152_681_144_339_650,

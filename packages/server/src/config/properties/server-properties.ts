@@ -80,7 +80,7 @@ const origins: Readonly<Record<string, string>> = {
   maxConnectionsPerIpOverrides: 'max.connections.per.ip.overrides',
 }
 
-/** Release c3848d5 ignored these keys, so the file of a formatted node may have any value for them. Limits on connections are not skipped: they may guard access. */
+/** Release 0.3 ignored these keys, so the file of a formatted node may have any value for them. Limits on connections are not skipped: they may guard access. */
 const onceIgnored = /^(group\.consumer\.|group\.coordinator\.|transaction|quorate\.memory\.|producer\.id\.)/
 
 /**

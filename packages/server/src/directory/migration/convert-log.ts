@@ -8,7 +8,7 @@ import { firstRecords, translatePayload } from './old-records.ts'
 const readBytes = 1_048_576
 
 /**
- * Copies a metadata log of release ef621f8 into the empty log `target`, with translated payloads.
+ * Copies a metadata log of release 0.1 into the empty log `target`, with translated payloads.
  *
  * Each batch keeps its offsets and its epoch, and its new payload depends only on the batches up to it. Voters whose logs end
  * differently therefore still have equal batches wherever offset and epoch are equal, as Raft requires.
@@ -33,7 +33,7 @@ export async function convertLog(source: RaftLog, target: RaftLog, clusterId: st
     } catch (cause) {
       throw new ServerError(
         'DIRECTORY_DAMAGED',
-        `cannot migrate the metadata log: the batch at offset ${batch.baseOffset} holds no metadata of release ef621f8`,
+        `cannot migrate the metadata log: the batch at offset ${batch.baseOffset} holds no metadata of release 0.1`,
         'The log is unchanged; inspect it with quorate log dump',
         { cause },
       )

@@ -9,7 +9,7 @@ import { layoutOf } from '../layout.ts'
 import { hasOldLog, hasStoreRun, holdsOldPayloads, oldLogPath } from './old-log.ts'
 
 /**
- * Builds `metadata/` from a log in the format of release ef621f8, if there is one. The caller holds the directory's guard.
+ * Builds `metadata/` from a log in the format of release 0.1, if there is one. The caller holds the directory's guard.
  *
  * The old log is only read, and stays authoritative until the store first runs on the result. Until then every call converts
  * it again, which covers both a crash at any step and a deprecated `openNode` that appended to it meanwhile.
@@ -21,7 +21,7 @@ export async function migrateDirectory(directory: string, identity: Identity): P
   const isOld = await hasOldIdentity(directory)
   if (await hasStoreRun(directory)) {
     if (!isOld) return
-    const message = `${directory} has the node.json of release ef621f8, and also a store that has run in ${metadata}`
+    const message = `${directory} has the node.json of release 0.1, and also a store that has run in ${metadata}`
     throw new ServerError('DIRECTORY_DAMAGED', message, `Move ${metadata} elsewhere to migrate the old log`)
   }
   if (!(await hasOldLog(directory))) {
@@ -41,7 +41,7 @@ export async function migrateDirectory(directory: string, identity: Identity): P
   await rm(metadata, { recursive: true, force: true })
   await rename(staging, metadata)
   await syncDirectory(directory)
-  // Release ef621f8 refuses this file, so it cannot vote from a log that has become stale.
+  // Release 0.1 refuses this file, so it cannot vote from a log that has become stale.
   await writeClusterId(directory, identity.clusterId)
 }
 

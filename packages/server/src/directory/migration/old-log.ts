@@ -8,7 +8,7 @@ import { layoutOf } from '../layout.ts'
 /** A MessagePack array of two elements. A store's batch begins with its version, 1. */
 const oldPayloadStart = 0x92
 
-/** Where release ef621f8 kept the metadata log. */
+/** Where release 0.1 kept the metadata log. */
 export function oldLogPath(directory: string): string {
   return join(directory, 'log')
 }

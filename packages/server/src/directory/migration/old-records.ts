@@ -7,7 +7,7 @@ const brokerIds = z.array(z.int())
 const registration = { brokerId: z.int(), brokerEpoch: z.int() }
 const partition = { topicId: z.string(), partitionId: z.int() }
 
-/** A record of release ef621f8: its type number, its version and its fields. */
+/** A record of release 0.1: its type number, its version and its fields. */
 function entry<const Type extends number, Fields extends z.ZodRawShape>(type: Type, fields: Fields) {
   return z.tuple([z.literal(type), z.literal(0), z.object(fields)])
 }
@@ -62,7 +62,7 @@ export function firstRecords(clusterId: string): RecordOf<Controller>[] {
 }
 
 /**
- * Translates a payload of release ef621f8, record for record.
+ * Translates a payload of release 0.1, record for record.
  *
  * @param offset - the store offset of the first record
  * @throws if the payload holds anything but the metadata records of that release

@@ -13,7 +13,7 @@ interface ForeignData {
 
 const isSnapshot = (name: string): boolean => /^\d{20}-\d{10}\.snapshot$/.test(name)
 const useAnother = 'open it with the program that wrote it, or give the store another directory'
-const useOldCall = `if it is a store of release ef621f8, use \`defineStore\` and \`openStore(definition, { raft })\` (see UPGRADING.md); otherwise ${useAnother}`
+const useOldCall = `if it is a store of release 0.1, use \`defineStore\` and \`openStore(definition, { raft })\` (see UPGRADING.md); otherwise ${useAnother}`
 
 /** Refuses to create a store over data that it would ignore. @throws STORE_DIRECTORY_INVALID */
 export async function assertNoForeignData(path: string): Promise<void> {
@@ -46,7 +46,7 @@ async function findForeignData(path: string): Promise<ForeignData | undefined> {
     if (names.includes('guard')) {
       const description = 'the data directory of a node in an older or unknown layout'
       const advice =
-        'run `quorate start` on it, or pass the `metadataPath` from `openDirectory`: both migrate release ef621f8'
+        'run `quorate start` on it, or pass the `metadataPath` from `openDirectory`: both migrate release 0.1'
       return { description, entries: present('node.json', 'guard', 'log'), advice }
     }
   }

@@ -12,7 +12,7 @@ export interface Leader {
   readonly address: Address | undefined
   /**
    * A `stand-in` is impaired, and leads only until a healthy node takes over. An `advancing` leader executes no commands: see
-   * `RollbackRepair`. Releases up to bfdfcf1 take both for ordinary leaders.
+   * `RollbackRepair`. Releases up to 0.4 take both for ordinary leaders.
    */
   readonly role?: (typeof roles)[number]
 }

@@ -29,7 +29,7 @@ export interface LeaderProofOptions {
   readonly onOtherLog: () => void
 }
 
-/** A leader of release 84fcca8f does not pause for a mark. It is trusted when its entries have displaced this many marks. */
+/** A leader of release 0.6 does not pause for a mark. It is trusted when its entries have displaced this many marks. */
 const maxDisplacedMarks = 5
 
 /** Proves that the leader writes the log that this node reads. */

@@ -3,7 +3,7 @@ import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import type { EntryName } from './shared-log.ts'
 
-/** The question for the leader has the versions 1 and 2. Releases up to 84fcca8f respond to this one as to those, with JSON. */
+/** The question for the leader has the versions 1 and 2. Releases up to 0.6 respond to this one as to those, with JSON. */
 const version = 3
 
 /** By their byte. */

@@ -36,7 +36,7 @@ export class Forwarder {
   readonly #maxBytes: number
   /** The term of a leader whose release does not understand a request for times. */
   #plainTerm: number | undefined
-  /** It shrinks while responses are lost. A leader of release 84fcca8f drops the connection instead of splitting a large one. */
+  /** It shrinks while responses are lost. A leader of release 0.6 drops the connection instead of splitting a large one. */
   #maxCommands = Infinity
 
   constructor(

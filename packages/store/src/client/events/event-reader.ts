@@ -217,7 +217,7 @@ export class EventReader {
     return { first, decoder: new EventDecoder(this.#options.catalog, selection) }
   }
 
-  /** A node of bfdfcf1 answers by its own tags, which no `tagsVersion` describes. @throws STORE_UPGRADE_PENDING */
+  /** A node of release 0.4 answers by its own tags, which no `tagsVersion` describes. @throws STORE_UPGRADE_PENDING */
   #assertUndeclared({ query, after, backwards }: PageRequest, { reached, end }: Page): void {
     if (reached === (backwards === true ? end : after)) return
     for (const [typeId, tagger] of this.#options.comparison.taggers) {

@@ -13,7 +13,7 @@ const pointerPrefix = 'p '
 
 const keyOf = (name: string, slot: number, number: number): string => `p${slot}.${number} ${name}`
 
-/** The checkpoints of projections in the index of release bfdfcf1. */
+/** The checkpoints of projections in the index of release 0.4. */
 export class KeyValueCheckpoints implements CheckpointStore {
   readonly #storage: CheckedStorage
 

@@ -36,7 +36,7 @@ const terms = {
 /** Padded, so that neighbouring events share a block of the database. */
 const keyOf = (kind: 'e' | 'r', number: number): string => kind + number.toString(36).padStart(11, '0')
 
-/** The index of release bfdfcf1. It serves until a rewrite replaces it, and in a place that provides only a key-value database. */
+/** The index of release 0.4. It serves until a rewrite replaces it, and in a place that provides only a key-value database. */
 export class KeyValueContents implements IndexContents {
   readonly checkpoints: KeyValueCheckpoints
   readonly expired = { count: 0, timeMs: -Infinity }

@@ -39,7 +39,7 @@ function noted(head: Head, { offset, timeMs: toMs }: Moment, fromMs: number): He
 
 /**
  * @param reached - where a restore has stopped, because the next write is after `untilMs`
- * @param known - other points of the lineage. Release 84fcca8f records no overlaps, so only these show them
+ * @param known - other points of the lineage. Release 0.6 records no overlaps, so only these show them
  * @throws STORE_ARCHIVE_TIME_AMBIGUOUS if a later write may have been made before `untilMs`, or an earlier one after it
  */
 export function assertLastBefore(

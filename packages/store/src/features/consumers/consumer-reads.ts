@@ -108,7 +108,7 @@ export function remoteSurvey(
     async holders([first, ...others]) {
       const found = await ask({ kind: 'holder', name: first!, ...(others.length > 0 && { others }) })
       if (typeof found !== 'number') return found
-      // A node of release ddb7f11b ignores `others`.
+      // A node of release 0.7 ignores `others`.
       return [found, ...(await Promise.all(others.map((of) => ask({ kind: 'holder', name: of }))))]
     },
     erasures: (of, after, atLeast) => ask({ kind: 'erasures', name: of, after, atLeast }),

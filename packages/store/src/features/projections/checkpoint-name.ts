@@ -19,7 +19,7 @@ export interface ProjectionCode {
   readonly taggers: Taggers
 }
 
-/** Without the options `rebuildOn` and `unknown`, the fingerprint is the one that release bfdfcf1 stored. */
+/** Without the options `rebuildOn` and `unknown`, the fingerprint is the one that release 0.4 stored. */
 export function checkpointNameOf({
   projection,
   outline,

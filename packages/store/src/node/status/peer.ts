@@ -9,7 +9,7 @@ import { Lapses } from './lapses.ts'
 const timeoutMs = 5_000
 /** Checks after which a request without a response counts as a lapse. */
 const lateChecks = 3
-/** A node of release 9bc87017 or earlier logs an error for each request of its readiness, so it gets this many for its view in between. */
+/** A node of release 0.5 or earlier logs an error for each request of its readiness, so it gets this many for its view in between. */
 const viewRequests = 60
 
 /** Another member, as this node's requests for its readiness show it. */

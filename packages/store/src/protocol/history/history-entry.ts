@@ -6,7 +6,7 @@ import { readTexts, writeTexts } from './tag-list.ts'
 export interface Receipt {
   /** A hash of the principal, the command and the key. */
   readonly key: Uint8Array
-  /** A hash of the input. After a purge by release 9bc87017 it is empty, as is `answer`. */
+  /** A hash of the input. After a purge by release 0.5 it is empty, as is `answer`. */
   readonly input: Uint8Array
   readonly answer: Uint8Array
 }

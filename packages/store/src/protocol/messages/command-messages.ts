@@ -13,9 +13,9 @@ export type BundledReply = Reply | { readonly kind: 'pending' }
 const versions = { plain: 1, timed: 2 } as const
 /** Wraps a command that has options. A leader of an earlier release refuses it, instead of ignoring them. */
 const withOptions = '.call'
-/** The same for a command that erases. Release bfdfcf1 knows only the first. */
+/** The same for a command that erases. Release 0.4 knows only the first. */
 const withErase = '.erase'
-/** The same for an erasure with `remove`, which release 9bc87017 would mask. */
+/** The same for an erasure with `remove`, which release 0.5 would mask. */
 const withRemove = '.remove'
 const wrappers: ReadonlySet<string> = new Set([withOptions, withErase, withRemove])
 const scratch = new ByteWriter()

@@ -21,7 +21,7 @@ export interface Slice {
   readonly bytes: Uint8Array
 }
 
-/** The second command of a read. Release 84fcca8f ignores it, and sends its whole response. */
+/** The second command of a read. Release 0.6 ignores it, and sends its whole response. */
 const sizeCommand = '.size'
 const restCommand = '.rest'
 const version = 1

@@ -33,7 +33,7 @@ export type PartShape =
       readonly kind: 'event'
       /** The event writes to tables. */
       readonly changes: boolean
-      /** The record ids of the parts that its `changes` use. Outlines of release c3848d5 and earlier lack them. */
+      /** The record ids of the parts that its `changes` use. Outlines of release 0.3 and earlier lack them. */
       readonly uses?: readonly string[]
       readonly fields: FieldShapes
     }

@@ -237,7 +237,7 @@ export class EventCatalog {
     ))
   }
 
-  /** By type, what release bfdfcf1 stored in its index about the functions that produce the tags. */
+  /** By type, what release 0.4 stored in its index about the functions that produce the tags. */
   get fingerprints(): Readonly<Record<TypeId, number>> {
     return Object.fromEntries(
       Array.from(this.sampleTags, ([typeId, samples]) => {

@@ -48,7 +48,7 @@ export const messages = memory(
   () => new Map<string, { readonly offset: number; readonly message: string }>(),
 )
 
-/** Handles the requests that release 9bc87017 knows. Their encoding must not change, so newer ones have a command of their own. */
+/** Handles the requests that release 0.5 knows. Their encoding must not change, so newer ones have a command of their own. */
 export const consumer = command(
   { heard, messages },
   { name: consumerName, request },

@@ -49,7 +49,7 @@ export interface ConsumerRow {
   readonly leaseMs: number
   /** Rises when the holder first renews its lease with a leader. */
   readonly beat?: number
-  /** The latest holder has recorded its query. Release 9bc87017 drops this field when it gives the name to another. */
+  /** The latest holder has recorded its query. Release 0.5 drops this field when it gives the name to another. */
   readonly isRecorded?: boolean
   /** The node of the holder, unless that is a client. */
   readonly nodeId?: number
@@ -147,7 +147,7 @@ export class ConsumerRows {
       const count = ((this.#rows.get('consumers') as number | undefined) ?? 0) + added
       if (count > maxConsumers) throw this.#full(`the store has ${maxConsumers} consumers; remove some`)
       this.#rows.set('consumers', count)
-      // Clear these rows for a new consumer too: release 9bc87017 leaves them behind when it removes one of
+      // Clear these rows for a new consumer too: release 0.5 leaves them behind when it removes one of
       // the same name.
       this.forgetProgress()
     }

@@ -67,7 +67,7 @@ const request = z.discriminatedUnion('kind', [
     holder,
     removed: z.array(offset).readonly(),
     events,
-    /** The suspect that is in a call; 0 ends the trial. A leader of 84fcca8f ignores this field, but would refuse another kind. */
+    /** The suspect that is in a call; 0 ends the trial. A leader of release 0.6 ignores this field, but would refuse another kind. */
     trying: offset.or(z.literal('none')).optional(),
   }),
   z.object({ kind: z.literal('pending'), after: offset }),
@@ -81,7 +81,7 @@ const request = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('resume') }),
 ])
 
-/** What a process asks of a consumer, beside the requests of release 9bc87017. */
+/** What a process asks of a consumer, beside the requests of release 0.5. */
 export type ConsumersRequest = z.output<typeof request>
 
 /** The result of a claim. */
@@ -98,7 +98,7 @@ export interface Claimed extends ConsumerStatus {
   readonly trial?: TrialRow
 }
 
-/** Handles the requests about a consumer that release 9bc87017 does not know. */
+/** Handles the requests about a consumer that release 0.5 does not know. */
 export const consumers = command(
   { heard, messages },
   { name: consumerName, request },
@@ -159,7 +159,7 @@ export const consumers = command(
   },
 )
 
-/** Whether the request must be refused while any process runs release 9bc87017. */
+/** Whether the request must be refused while any process runs release 0.5. */
 export function needsAllMembers(asked: ConsumerRequest | ConsumersRequest): boolean {
   return asked.kind === 'claim' ? asked.needsAllMembers && !asked.isRenewal : asked.kind === 'pause'
 }

@@ -8,7 +8,7 @@ import { decodePage } from '../../../src/protocol/history/pages.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { engineOf } from '../../../src/state-machine/engine.ts'
 
-/** Reads from a node of bfdfcf1 that has five records, none of which matches. */
+/** Reads from a node of release 0.4 that has five records, none of which matches. */
 function read(tagsVersion: number | undefined, query: object) {
   const Paid = event(1, { by: z.string() }, { tags: ({ by }) => [by], ...(tagsVersion && { tagsVersion }) })
   const source = async () => decodePage(Uint8Array.of(1, 5, 5))

@@ -97,7 +97,7 @@ t.test('two logs that write the same offset in the same instant are told apart',
   t.strictSame(await restored({ lineage, until: offset }), before)
   t.strictSame(await restored({ lineage: both[0] }), await contentsOf(original))
 
-  // Release 84fcca8f records no exits.
+  // Release 0.6 records no exits.
   for (const name of bucket.names('exits/')) bucket.objects.delete(name)
   await t.rejects(restored({ lineage }), { ...refusal, message: /one wrote chunks.* the other chunks/ })
   t.strictSame(await restored({ lineage, until: offset, erasures: 'undo' }), before)
@@ -106,7 +106,7 @@ t.test('two logs that write the same offset in the same instant are told apart',
 t.test('a log that never leaves stays restorable across the chunks of one that has left', async (t) => {
   await using fork = await originalAndCopy(t)
   const { original, copy, bucket, restored, skip, lineage, offset } = fork
-  // Like a leader of 84fcca8f, the original reads no heads, exits or chunks.
+  // Like a leader of release 0.6, the original reads no heads, exits or chunks.
   const list = bucket.list.bind(bucket)
   const get = bucket.get.bind(bucket)
   bucket.get = async (name) => (name.startsWith('heads/') ? undefined : get(name))

@@ -59,7 +59,7 @@ t.test('a client checks all of its names in one request, and takes one at the ne
   await run(client.close())
 })
 
-t.test('a node of release ddb7f11b is asked for each name', async (t) => {
+t.test('a node of release 0.7 is asked for each name', async (t) => {
   const inputs: Buffer[] = []
   const survey = remoteSurvey(async (_, input) => {
     inputs.push(Buffer.from(input))

@@ -71,7 +71,7 @@ t.test('an erasure with remove is the command .remove on the wire', async (t) =>
   t.equal(Buffer.from(encodeRequests(requests)).toString('hex'), sample.toString('hex'))
 })
 
-t.test('the sweep of version 1 follows the bytes that release 9bc87017 reads', async (t) => {
+t.test('the sweep of version 1 follows the bytes that release 0.5 reads', async (t) => {
   const swept = { typeIds: ['3'], hash: 'ab', until: 9 }
   const erasure = { typeIds: ['3'], removed: [1], masked: [], masks: [], swept }
   const sample = Buffer.from('93cb41f000000000000000c41001010133010100000109010133026162', 'hex')
@@ -79,7 +79,7 @@ t.test('the sweep of version 1 follows the bytes that release 9bc87017 reads', a
   t.strictSame(decodeErasure(sample), erasure)
 })
 
-t.test('the kept tags, part 2, follow the bytes that release 84fcca8f reads', async (t) => {
+t.test('the kept tags, part 2, follow the bytes that release 0.6 reads', async (t) => {
   const parts = [
     [undefined, '93cb41f000000000000000c40d01010133000203020002020302'],
     [{ typeIds: [], hash: '', until: 9 }, '93cb41f000000000000000c4110101013300020302000109000002020302'],
@@ -91,7 +91,7 @@ t.test('the kept tags, part 2, follow the bytes that release 84fcca8f reads', as
   }
 })
 
-t.test('the overtaken consumers, part 3, follow the bytes that release 84fcca8f reads', async (t) => {
+t.test('the overtaken consumers, part 3, follow the bytes that release 0.6 reads', async (t) => {
   const parts = [
     [{ overtaken: [] }, '93cb41f000000000000000c40a01010133010300000300'],
     [

@@ -59,7 +59,7 @@ for (const [name, [schema, one, other, different]] of Object.entries(inputs))
     }
   })
 
-t.test('receipts keep the hashes of release bfdfcf1', async (t) => {
+t.test('receipts keep the hashes of release 0.4', async (t) => {
   const sha = (data: string | Uint8Array) => hash('sha256', data, 'buffer').subarray(0, 16)
   // [{ b: 2, a: 1 }]
   const sent = Buffer.from('9182a16202a16101', 'hex')

@@ -20,7 +20,7 @@ export interface StoredLineage {
   readonly bases: readonly BaseName[]
   /** Undefined if it is missing or damaged. */
   readonly head: Head | undefined
-  /** By the id of each lineage that has begun from this one. Release 84fcca8f records none. */
+  /** By the id of each lineage that has begun from this one. Release 0.6 records none. */
   readonly exits: ReadonlyMap<string, Exit>
   /** The names of chunks to leave out, because they are another log's. */
   readonly hidden?: ReadonlySet<string>

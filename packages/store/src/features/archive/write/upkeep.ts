@@ -29,7 +29,7 @@ export class Upkeep {
   readonly #verified: VerifiedSegments
   readonly #writer: BaseWriter
   readonly #family: Family
-  /** The retention of the writer before this one. Release 84fcca8f makes no claims, and may still run if this store is its copy. */
+  /** The retention of the writer before this one. Release 0.6 makes no claims, and may still run if this store is its copy. */
   readonly #inherited: Claim
   #strangers: Neighbours['strangers'] = new Map()
   #claimedAtMs = -Infinity

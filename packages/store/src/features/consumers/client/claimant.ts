@@ -6,7 +6,7 @@ import type { ConsumerPorts, ConsumerSpec } from './consumer-spec.ts'
 import { ReadCheck } from './read-check.ts'
 import { canonical } from './recorded-queries.ts'
 
-/** The leader's response to a claim. A leader of release 9bc87017 sends only the status. */
+/** The leader's response to a claim. A leader of release 0.5 sends only the status. */
 export interface Claim extends ConsumerStatus, Partial<Omit<Claimed, keyof ConsumerStatus>> {
   /** When the request was sent and when the response came, on the monotonic clock. */
   readonly askedMs: number

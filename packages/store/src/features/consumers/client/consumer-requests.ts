@@ -26,7 +26,7 @@ export function askConsumer(
 }
 
 /**
- * Sends the leader a request that release 9bc87017 does not know.
+ * Sends the leader a request that release 0.5 does not know.
  *
  * @throws STORE_UPGRADE_PENDING from a leader of that release
  */

@@ -235,7 +235,7 @@ export class ConsumerRunner implements Consumer {
   async #waitForName(claim: Claim): Promise<void> {
     const { name, leaseMs } = this.#spec
     if (!this.#hasLoggedWait && claim.holder > 0) this.#logWait(claim)
-    // Release 9bc87017, whose claims have no `queries`, does not serve the checks.
+    // Release 0.5, whose claims have no `queries`, does not serve the checks.
     const looks = claim.queries !== undefined && leaseMs / 4 > lookMs
     const unwatch = looks ? this.#group.names.watch(name, this.#alarm.ring) : undefined
     await this.#alarm.sleep(leaseMs / 4)
@@ -276,7 +276,7 @@ export class ConsumerRunner implements Consumer {
     const found = await events
       .erasures(Math.max(position, queries.startedAt, this.#noticed), 0)
       .catch((error: unknown) => {
-        // Skip the check if a client's nearest node runs release 9bc87017, which cannot list erasures.
+        // Skip the check if a client's nearest node runs release 0.5, which cannot list erasures.
         if (errorCode(error) !== 'STORE_UPGRADE_PENDING') throw error
       })
     this.#noticed = found?.end ?? this.#noticed

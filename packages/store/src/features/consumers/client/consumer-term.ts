@@ -209,7 +209,7 @@ export class ConsumerTerm {
     this.#parking = { parked, due: this.due.filter((each) => each !== offset) }
   }
 
-  /** Stores a failure for `consumers.list`. A leader of release 9bc87017 cannot. */
+  /** Stores a failure for `consumers.list`. A leader of release 0.5 cannot. */
   async report(offset: number, cause: unknown, marks: FailureMarks = {}): Promise<void> {
     // Store the position first. `skip` takes the first event after it, which would otherwise be one that is
     // already handled.
