@@ -230,3 +230,25 @@ t.test("no write waits at a boundary for an array, or for a store's iterator", a
     created.resolve()
   }
 })
+
+for (const pending of ['next', 'return'])
+  for (const cause of ['boundary', 'request'])
+    t.test(`a ${cause} waits for the pending ${pending} of an abandoned iterator`, async (t) => {
+      const gate = Promise.withResolvers<void>()
+      const { snapshot: first, ended } =
+        pending === 'next' ? endless(() => gate.promise.then(piece)) : endless(piece, () => gate.promise)
+      const snapshot = record((): unknown => (snapshot.calls.length === 1 ? first() : []))
+      const snapshots = await snapshotsWith(t, async () => snapshot.calls.length === 1 && fail())
+      const boundaries = { isBoundary: () => true, pending: () => undefined }
+      const { clock, open } = oneVoter(t)
+      const node = await open({ snapshot }, { boundaries, snapshots, logger: loggerOf(record()) })
+      await node.write('a')
+      await clock.advance(100)
+      const second = cause === 'boundary' ? node.raft.submit(Buffer.from('b')) : node.raft.snapshot()
+      await clock.advance(100)
+      t.equal(snapshot.calls.length, 1)
+      gate.resolve()
+      await clock.advance(100)
+      await second
+      t.strictSame([ended.calls.length, snapshot.calls.length, snapshots.all.length], [1, 2, 1])
+    })

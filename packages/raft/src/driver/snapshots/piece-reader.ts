@@ -49,9 +49,9 @@ export class PieceReader {
     return first ?? this.#read()
   }
 
-  /** Whether the remaining pieces come from code of the state machine. */
+  /** Whether code of the state machine may still run, for a further piece or in `return`. */
   get isIterating(): boolean {
-    return !this.#isArray && !this.#isFinished
+    return !this.#isArray && (!this.#isFinished || this.#isReleased)
   }
 
   /** Whether an async iterator has yet to deliver a piece, which may never come. */

@@ -209,9 +209,10 @@ export class SnapshotKeeper {
 
   #begin(position: Position): Promise<SnapshotInfo> {
     this.#bytesSince = 0
-    const making = this.#take(position, this.#making)
+    const { promise, resolve, reject } = Promise.withResolvers<SnapshotInfo>()
+    const making = this.#take(position, this.#making, reject)
     this.#making = making
-    return making.finally(() => {
+    const ended = making.finally(() => {
       if (this.#making !== making) return
       const boundary = this.#boundary
       this.#making = this.#pieces = this.#boundary = undefined
@@ -219,9 +220,15 @@ export class SnapshotKeeper {
       if (boundary !== undefined) this.#makeAtOnce()
       boundary?.resolve()
     })
+    ended.then(resolve, reject)
+    return promise
   }
 
-  async #take(position: Position, earlier: Promise<unknown> | undefined): Promise<SnapshotInfo> {
+  async #take(
+    position: Position,
+    earlier: Promise<unknown> | undefined,
+    failEarly: (error: unknown) => void,
+  ): Promise<SnapshotInfo> {
     const { stateMachine, logger } = this.#options.options
     // Captured before the first await, so that the state matches the position.
     const header = encodePreamble(preambleAt(this.#options, position.offset))
@@ -230,13 +237,14 @@ export class SnapshotKeeper {
       if (earlier !== undefined) await earlier.catch(() => undefined)
       return await this.#write(position, header, pieces)
     } catch (error) {
-      const { isReading } = pieces
+      // The caller does not wait for a piece, which may never come.
+      if (pieces.isReading) failEarly(error)
       const released = pieces.release().catch((err: unknown) => {
         const message = `cannot close the iterator of an abandoned snapshot: ${messageOf(err)}`
         logger.error({ code: 'SNAPSHOT_FAILED', err, ...position }, message)
       })
-      // The next snapshot may need what this one holds. Neither `close` nor this error waits for a piece.
-      if (!isReading) await raceSignal(released, this.#stopped.signal).catch(() => undefined)
+      // The next snapshot may need what this one holds. `close` does not wait for that.
+      await raceSignal(released, this.#stopped.signal).catch(() => undefined)
       throw error
     }
   }
