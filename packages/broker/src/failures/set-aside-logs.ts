@@ -9,6 +9,7 @@ export class SetAsideLogs {
   readonly #storage: PartitionStorage
   /** By the name of the partition's own log, oldest first. */
   readonly #logs = new Map<string, readonly LogName[]>()
+  #removals = 0
 
   constructor(storage: PartitionStorage) {
     this.#storage = storage
@@ -20,6 +21,7 @@ export class SetAsideLogs {
 
   /** Reads the names in the storage. @returns the logs of all partitions, whether set aside or not */
   async load(): Promise<LogName[]> {
+    const removals = this.#removals
     const names = await this.#storage.names()
     const logs: LogName[] = []
     const aside: LogName[] = []
@@ -29,6 +31,8 @@ export class SetAsideLogs {
       logs.push(log)
       if (log.kind !== undefined) aside.push(log)
     })
+    // An operator has removed or moved a kept log meanwhile.
+    if (removals !== this.#removals) return this.load()
     this.#logs.clear()
     for (const log of aside.toSorted((a, b) => a.number - b.number)) this.#add(log)
     return logs
@@ -82,6 +86,8 @@ export class SetAsideLogs {
   async delete(name: string): Promise<void> {
     this.#forget(name)
     await this.#storage.delete(name)
+    // A concurrent `load` may still have found it.
+    this.#forget(name)
   }
 
   #nextName(key: string, kind: LogKind): string {
@@ -93,6 +99,7 @@ export class SetAsideLogs {
   }
 
   #forget(name: string): void {
+    this.#removals++
     const { key } = parseLogName(name)!
     const others = this.#logs.get(key)?.filter((log) => log.name !== name) ?? []
     if (others.length === 0) this.#logs.delete(key)
