@@ -17,3 +17,18 @@ t.test('a broker keeps getting heartbeat responses while its leaderships move', 
   for (const id of [2, 3]) cluster.beat(id)
   t.has(cluster.beat(1, { wantShutDown: true }), { shouldShutDown: true })
 })
+
+t.test('a broker that fails meanwhile is fenced before it gets the remaining leaderships', async (t) => {
+  const cluster = new TestCluster({ partitionsInTurn: 1 })
+  for (const name of 'abcdefgh') cluster.create(name, [[1, 2, 3]])
+  cluster.run('fenceSilentBrokers')
+  for (const _ of [1, 2, 3]) {
+    cluster.upMs += 3_000
+    cluster.beat(3)
+    cluster.turn('heartbeat', cluster.heartbeat(1, { wantShutDown: true }))
+  }
+  cluster.turn('fenceSilentBrokers', {})
+  t.equal(cluster.image.brokers.get(2)!.fenced, true)
+  for (const _ of [1, 2]) cluster.run('fenceSilentBrokers')
+  t.equal(cluster.image.partitions.rows.leaderships(3), 8)
+})

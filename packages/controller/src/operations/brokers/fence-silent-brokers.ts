@@ -24,10 +24,6 @@ export const fenceSilentBrokers = ({ sessionTimeoutMs, partitionsInTurn }: Setti
     { /** Checks only this broker. */ brokerId: z.int().optional() },
     (tx, { brokerId }, { up }) => {
       takeOverSweeps(tx)
-      for (const own of tx.sweeping.own) {
-        if (goOn(tx, own, partitionsInTurn)) return again
-        tx.sweeping.own.delete(own)
-      }
       const isSilent = (id: number): boolean => {
         const { atMs, isOwn } = tx.heartbeats.get(id) ?? { atMs: up, isOwn: false }
         // A broker that was silent under earlier leaders may be back, so it gets time to respond. That time adds up across
@@ -36,12 +32,20 @@ export const fenceSilentBrokers = ({ sessionTimeoutMs, partitionsInTurn }: Setti
         const overdueMs = up - atMs - sessionTimeoutMs
         return overdueMs >= 0 && (isOwn || Math.max(up, overdueMs) >= graceMs)
       }
+      // A long controlled shutdown must not delay a fencing, and move its leaderships to the broker that has failed.
+      const mayWait = (id: number): boolean => {
+        const broker = tx.brokers.get(id)
+        return broker?.fenced === false && broker.inControlledShutdown && !isSilent(id)
+      }
+      const urgent = [...tx.sweeping.own].filter((id) => !mayWait(id))
+      if (continueSweeps(tx, urgent, partitionsInTurn)) return again
       const silent = Array.from(tx.brokers)
         .filter((broker) => !broker.fenced && isSilent(broker.brokerId))
         .filter((broker) => brokerId === undefined || broker.brokerId === brokerId)
         .toSorted((a, b) => tx.heartbeats.get(a.brokerId)!.atMs - tx.heartbeats.get(b.brokerId)!.atMs)
       const [broker] = silent
       if (broker === undefined) {
+        if (continueSweeps(tx, tx.sweeping.own, partitionsInTurn)) return again
         tx.sweeping.seen = Array.from(tx.sweeps)
         return noteSilences(tx, up, sessionTimeoutMs)
       }
@@ -55,6 +59,15 @@ export const fenceSilentBrokers = ({ sessionTimeoutMs, partitionsInTurn }: Setti
     },
     { every: sessionTimeoutMs / looksInSession },
   )
+
+/** @returns whether work remains */
+function continueSweeps(tx: Tx<typeof parts>, brokerIds: Iterable<number>, most: number): boolean {
+  for (const brokerId of brokerIds) {
+    if (goOn(tx, brokerId, most)) return true
+    tx.sweeping.own.delete(brokerId)
+  }
+  return false
+}
 
 /** Resumes sweeps that have not advanced since the last check: their caller did not retry, and is presumably gone. */
 function takeOverSweeps({ sweeps, sweeping: { own, seen } }: Tx<typeof parts>): void {
