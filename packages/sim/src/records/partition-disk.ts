@@ -19,6 +19,8 @@ export class PartitionDisk {
   readonly logs = new Map<string, PartitionLog>()
   /** The logs that a restart has found in doubt. */
   readonly doubted = new Set<string>()
+  /** The logs whose last write was damaged, until the broker has registered again. */
+  readonly damaged = new Set<string>()
   readonly #storage = memoryPartitionStorage()
   readonly #options: ApplicationOptions
   readonly #weather: Weather
@@ -79,6 +81,7 @@ export class PartitionDisk {
       monitor.reach.lastWritesDamaged += 1
       void this.logs.get(last.name)!.write({ truncateTo: last.appended.from })
       this.brokerEpochs.clear()
+      this.damaged.add(last.name)
       discarded.push(last)
     } else for (const { apply } of writes) if (random.chance(0.5)) void apply()
     if (discarded.length === 0) return

@@ -106,6 +106,13 @@ export class RecordPlane implements BrokerExtension {
   #checkReplicas(image: ControllerImage, partition: Partition): void {
     const { committed, verified } = this.#workloadOf(image, partition)
     const { endOffset } = committed
+    for (const id of partition.replicas) {
+      const member = this.disks.members.get(id)
+      if (member?.disk.damaged.has(logName(partition)) !== true) continue
+      // A sole replica cannot tell that write from an interrupted one, and no other has its records.
+      if (partition.replicas.length === 1) committed.isUnclean = true
+      if (member.broker()?.brokerEpoch !== undefined) member.disk.damaged.delete(logName(partition))
+    }
     const doubted = doubtedReplicas(partition)
     const electable = [...partition.isr, ...partition.eligibleLeaderReplicas].filter(
       (id) => !doubted.includes(id),
