@@ -181,6 +181,11 @@ export class SimulatedDisk implements Disk {
     }
   }
 
+  async size(path: string): Promise<number> {
+    await using file = await this.open(path, 'read')
+    return await file.size()
+  }
+
   async list(path: string): ReturnType<Disk['list']> {
     return Array.from(this.#directory(path).entries, ([name, node]) => ({
       name,

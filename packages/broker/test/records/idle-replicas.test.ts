@@ -11,7 +11,9 @@ Replica.prototype.assign = function (partition) {
     let value = this[field]
     Object.defineProperty(this, field, {
       get: () => (visited.add(`${partition.topicName}-${partition.partitionId}`), value),
-      set: (next) => (value = next),
+      set: (next) => {
+        value = next
+      },
     })
   }
   assign.call(this, partition)

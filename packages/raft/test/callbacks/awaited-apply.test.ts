@@ -198,7 +198,7 @@ t.test('without the flag, the error for a promise names it', async (t) => {
 })
 
 t.test('a rejection without a reason stops the node with an error', async (t) => {
-  const rejects = () => Promise.reject(undefined as never)
+  const rejects = () => Promise.reject()
   for (const methods of [{ awaitsApply: true, apply: rejects }, { ready: rejects }])
     t.has(await (await oneVoter(t).open(methods)).failed(), { code: 'RAFT_STATE_MACHINE_INVALID' })
 })

@@ -110,7 +110,11 @@ const mkdir = promisify(fs.mkdir)
 
 async function reading<Result>(path: string, task: (fd: number) => Promise<Result>): Promise<Result> {
   const fd = await open(path, O_RDONLY)
-  return task(fd).finally(() => close(fd))
+  try {
+    return await task(fd)
+  } finally {
+    await close(fd)
+  }
 }
 
 function fileOf(fd: number, path: string, mode: OpenMode): DiskFile {
