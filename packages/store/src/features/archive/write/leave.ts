@@ -90,7 +90,7 @@ async function earlierStart(
  *
  * @returns those chunks, newest first; none if the two do not meet
  */
-async function chunksApart(
+export async function chunksApart(
   objects: ArchiveObjects,
   own: string | undefined,
   rival: string,
@@ -102,12 +102,19 @@ async function chunksApart(
       ifUnusable(() => undefined),
     )
   const apart: ChunkName[] = []
+  const passed = new Set<string>()
   let ours: string | undefined = own ?? ''
   let theirs: string | undefined = rival
   for (let left = maxWalkedChunks; left > 0 && ours !== undefined && theirs !== undefined; left--) {
     if (ours === theirs) return ours !== '' || apart.at(-1)?.run === parseChunkName(rival)?.run ? apart : []
-    if (theirs > ours) theirs = await before(theirs)
-    else {
+    // A copy may have lower positions. Its chunk without records then sorts before its predecessor, and one walk overtakes the other.
+    if (passed.has(ours)) return apart
+    const met = apart.map(({ name }) => name).indexOf(theirs)
+    if (met >= 0) return apart.slice(0, met)
+    if (theirs > ours) {
+      passed.add(theirs)
+      theirs = await before(theirs)
+    } else {
       apart.push(parseChunkName(ours)!)
       ours = await before(ours)
     }
