@@ -8,8 +8,10 @@ const snapshotBeforePurge = 497_583_616
 const restoreBeforeMigration = 1_048
 /** Its consumer takes events in batches. */
 const withBatches = 1_008
+/** A client restarts with a newer version. */
+const withClientUpgrade = 21
 const runs: ScenarioReport[] = []
-for (const seed of [5, 9, withBatches, restoreBeforeMigration, snapshotBeforePurge])
+for (const seed of [5, 9, withBatches, withClientUpgrade, restoreBeforeMigration, snapshotBeforePurge])
   runs.push(await runScenario(seed, applications.stores))
 
 t.test('stores lose and repeat nothing under node faults and upgrades', async (t) => {
