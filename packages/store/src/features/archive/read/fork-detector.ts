@@ -59,8 +59,10 @@ export class ForkDetector {
       if (offset > this.#offset) {
         if (isLate) return undefined
         this.#offset = offset
-        this.#reachedBy = seen
         this.#successors.clear()
+        // After a gap, a batch without records begins at an offset that an unseen one has reached.
+        this.#reachedBy = offset > before ? seen : undefined
+        if (offset === before) this.#successors.set(decoded.previous, seen)
       }
       before = offset
     }
