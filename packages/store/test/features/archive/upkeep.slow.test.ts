@@ -30,6 +30,8 @@ t.test('an absent bucket is a problem, and the archive catches up without a gap'
   bucket.isAway = true
   await store.execute.note({ user: 'ann', text: 'second' })
   await until(async () => (skip(1_000), (await codesOf(store)).includes('STORE_ARCHIVE_STALLED')))
+  // On a busy machine, the skipped time can overtake the first failed request.
+  await until(async () => (skip(1_000), (await store.status()).problems[0].message.includes('is away')))
   const { archive } = await store.status()
   t.ok(archive.offset === offset && archive.lagMs >= 20_000)
   skip(60_000)
