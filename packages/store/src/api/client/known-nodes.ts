@@ -188,8 +188,10 @@ export class KnownNodes {
   async #locate(address: Address, timeoutMs?: number): Promise<Located | undefined> {
     const { peers, connections, clock } = this.#options
     const located = decodeLocated(await connections.ask(address, encodeLocateQuestion(), timeoutMs))
-    const { storeId, restoredAt, leader } = located
+    const { storeId, restoredAt, ready } = located
     const isFirst = this.store.id === undefined
+    // A new quorum has a leader before it has an id. A client that used that leader would later accept any store at its address.
+    const leader = isFirst && storeId === undefined && ready === false ? undefined : located.leader
     if (peers.includes(address)) await this.store.meet(address, located)
     const isOwn = storeId === undefined || storeId === this.store.id
     if (isOwn && storeId !== undefined && leader?.voters !== undefined) this.#learn(leader.voters)
@@ -202,7 +204,7 @@ export class KnownNodes {
     this.#addresses.on(address, storeId !== undefined || restoredAt === undefined ? 'identified' : 'unjoined')
     // The first commands of a client need not name the store that it has just found.
     if (isFirst && leader !== undefined) this.#addresses.on(leader.address, 'identified')
-    return located
+    return { ...located, leader }
   }
 
   /** Requests share a check, so that they keep their order. It repeats its question, because a frame may be lost. */

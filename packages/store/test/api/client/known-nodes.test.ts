@@ -35,3 +35,24 @@ t.test('a lost request does not hold later ones beyond the check of the store', 
   await turn()
   t.same(responses, [refused, later])
 })
+
+t.test('a new client takes a leader only together with the id of its store', async (t) => {
+  const leader = { term: 1, leaderId: 2, address: 'n2', voters: ['n1', 'n2', 'n3'] }
+  let node: object = { ready: false }
+  const nodes = new KnownNodes({
+    peers: ['n1'],
+    clock: manualClock(),
+    logger: silentLogger,
+    connections: {
+      isClosed: false,
+      forget() {},
+      ask: async () => Buffer.from(JSON.stringify({ ...node, restoredAt: 0, isObserver: false, leader })),
+      askTagged: async (_address, message) => ({ message, votersTag: 0 }),
+    },
+  })
+  t.equal(await nodes.leaderAt('n1'), undefined, 'the first record of the quorum is not committed yet')
+  node = { ready: false, storeId: 'first' }
+  t.same(await nodes.leaderAt('n1'), leader)
+  t.equal(nodes.store.id, 'first')
+  t.same(nodes.places, leader.voters)
+})
