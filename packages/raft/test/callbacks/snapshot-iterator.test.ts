@@ -252,3 +252,28 @@ for (const pending of ['next', 'return'])
       await second
       t.strictSame([ended.calls.length, snapshot.calls.length, snapshots.all.length], [1, 2, 1])
     })
+
+t.test('a request that waits for an earlier snapshot starts no iterator after close', async (t) => {
+  const next = record(hang)
+  const { clock, open } = oneVoter(t)
+  const node = await open({ snapshot: endless(next).snapshot })
+  const requests = [1, 2].map(() => t.rejects(node.raft.snapshot(), { code: 'RAFT_CLOSED' }))
+  await clock.advance(100)
+  await node.close()
+  await Promise.all(requests)
+  t.equal(next.calls.length, 1)
+})
+
+for (const code of ['RAFT_FAILED', 'RAFT_CLOSED'])
+  t.test(`a first load that ends in ${code} gives no snapshot, and compactThrough that code`, async (t) => {
+    const { open } = oneVoter(t)
+    const first = await open({}, { snapshotRetainCount: 1 })
+    await first.snapshot()
+    await first.close()
+    const loaded = Promise.withResolvers<void>()
+    const node = await open({ load: () => loaded.promise })
+    const results = Promise.allSettled([node.raft.snapshot(), node.raft.compactThrough(0)])
+    if (code === 'RAFT_FAILED') loaded.reject(failure)
+    else await node.close()
+    t.has(await results, [{ status: 'fulfilled', value: undefined }, { reason: { code } }])
+  })

@@ -111,11 +111,15 @@ export class SnapshotKeeper {
     while (this.#making !== undefined) await this.#making.catch(() => undefined)
     const { delivery } = this.#options
     const { signal } = this.#stopped
-    if (delivery.isReplacing) return raceSignal(delivery.replaced, signal).then(() => this.make())
+    if (delivery.isReplacing && !signal.aborted) return delivery.replaced.then(() => this.make())
     if (delivery.isApplying) return raceSignal((this.#requested ??= Promise.withResolvers()).promise, signal)
     const { position } = delivery
     if (position.offset === 0) return undefined
-    return this.#existing(position) ?? this.#begin(position)
+    const existing = this.#existing(position)
+    if (existing !== undefined) return existing
+    // A stop waits neither for `load` nor for an earlier iterator, so both may still run.
+    signal.throwIfAborted()
+    return this.#begin(position)
   }
 
   /**
