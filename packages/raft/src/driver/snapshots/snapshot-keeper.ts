@@ -9,6 +9,7 @@ import {
 import { overlapsSnapshots } from '@quorate/base/internal'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
+import type { StateMachine } from '../../ports.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import type { SessionTable } from '../sessions/session-table.ts'
 import type { Delivery, Position } from '../state-machine/delivery.ts'
@@ -123,15 +124,22 @@ export class SnapshotKeeper {
   }
 
   /**
-   * Takes a snapshot of exactly the applied state. Two iterators may share a buffer or a cursor, and one that starts later would
-   * capture later batches. So while an earlier iterator is unfinished, the state stays as it is.
+   * Takes a snapshot of exactly the applied state. Two iterators may share a buffer or a cursor, so the new one starts after an
+   * unfinished one. A generator method captures nothing until then, so its state stays as it is. Any other must capture it in the call.
    */
   makeAtBoundary(): void {
     const { delivery, options } = this.#options
-    const mayOverlap = Reflect.get(options.boundaries!, overlapsSnapshots) === true
-    if (mayOverlap || this.#pieces?.isIterating !== true) return this.#makeAtOnce()
+    if (this.#blockingPieces === undefined || !mayCaptureLate(options.stateMachine)) return this.#makeAtOnce()
     this.#boundary = Promise.withResolvers()
     delivery.holdUntil(this.#boundary.promise)
+  }
+
+  /** The pieces that must end before another iterator starts. */
+  get #blockingPieces(): PieceReader | undefined {
+    if (this.#pieces?.isIterating !== true) return undefined
+    return Reflect.get(this.#options.options.boundaries ?? {}, overlapsSnapshots) === true
+      ? undefined
+      : this.#pieces
   }
 
   /** The snapshot is written after the one in progress. */
@@ -236,7 +244,10 @@ export class SnapshotKeeper {
     const { stateMachine, logger } = this.#options.options
     // Captured before the first await, so that the state matches the position.
     const header = encodePreamble(preambleAt(this.#options, position.offset))
-    const pieces = (this.#pieces = new PieceReader(stateMachine))
+    const blocking = this.#blockingPieces
+    // After a stop, `earlier` settles before its iterator has returned.
+    const turn = blocking && earlier?.catch(() => blocking.release().catch(() => undefined))
+    const pieces = (this.#pieces = new PieceReader(stateMachine, turn))
     try {
       if (earlier !== undefined) await earlier.catch(() => undefined)
       return await this.#write(position, header, pieces)
@@ -309,6 +320,12 @@ export class SnapshotKeeper {
     if (start === undefined) return
     await options.log.deleteBefore(start.endOffset).catch((error: unknown) => loop.fail(error as Error))
   }
+}
+
+/** The tag survives `bind`. A state machine with `awaitsApply` was never promised that `apply` continues. */
+function mayCaptureLate(stateMachine: StateMachine): boolean {
+  const tag = Object.prototype.toString.call(Reflect.get(stateMachine, 'snapshot'))
+  return tag.endsWith('GeneratorFunction]') || stateMachine.awaitsApply === true
 }
 
 /** A process warning has no fields, so its message must have the cause. */
