@@ -1,4 +1,5 @@
 import type { Offset } from '@quorate/base'
+import { orNone, pushed } from '../lists.ts'
 
 /** A transaction that has records in a partition, and holds back its last stable offset. */
 export interface Transaction {
@@ -45,20 +46,20 @@ export const noTransactions: TransactionSnapshot = {
  * reopen it until then.
  */
 export class Transactions {
-  aborts: Abort[]
+  aborts: readonly Abort[]
   indexedOffset: Offset
   markerEndOffset: Offset
   /** By producer id, ordered by first offset. Absent until the first transaction. */
   #open: Map<number, Transaction> | undefined
-  #unstable: Transaction[]
+  #unstable: readonly Transaction[]
   /** The first marker among `#unstable`. */
   #firstMarkerOffset = Infinity
 
   constructor({ transactions, aborts, indexedOffset, markerEndOffset }: TransactionSnapshot) {
-    this.aborts = [...aborts]
+    this.aborts = orNone([...aborts])
     this.indexedOffset = indexedOffset
     this.markerEndOffset = markerEndOffset
-    this.#unstable = transactions.map((transaction) => ({ ...transaction }))
+    this.#unstable = orNone(transactions.map((transaction) => ({ ...transaction })))
     for (const transaction of this.#unstable)
       if (transaction.markerOffset < 0) (this.#open ??= new Map()).set(transaction.producerId, transaction)
       else this.#firstMarkerOffset = Math.min(this.#firstMarkerOffset, transaction.markerOffset)
@@ -75,7 +76,7 @@ export class Transactions {
     if (this.#open.has(producerId)) return
     const transaction = { producerId, producerEpoch, firstOffset, startedMs, markerOffset: -1 }
     this.#open.set(producerId, transaction)
-    this.#unstable.push(transaction)
+    this.#unstable = pushed(this.#unstable, transaction)
   }
 
   end(producerId: number, markerOffset: Offset, isCommit: boolean): void {
@@ -87,7 +88,8 @@ export class Transactions {
     this.#firstMarkerOffset = Math.min(this.#firstMarkerOffset, markerOffset)
     if (isCommit) return
     const stableOffset = this.open.values().next().value?.firstOffset ?? markerOffset + 1
-    this.aborts.push({ producerId, firstOffset: transaction.firstOffset, markerOffset, stableOffset })
+    const { firstOffset } = transaction
+    this.aborts = pushed(this.aborts, { producerId, firstOffset, markerOffset, stableOffset })
   }
 
   /** Forgets the transactions whose marker is below the high watermark. */

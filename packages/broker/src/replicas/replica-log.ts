@@ -8,6 +8,7 @@ import {
   requireReach,
 } from '../partition/checkpoint.ts'
 import { isDamage, isRefusal, unlessRefused } from '../errors.ts'
+import { none, pushed } from '../lists.ts'
 import { readMarker } from '../partition/marker.ts'
 import type { ProducerSnapshot } from '../partition/producer-entry.ts'
 import { noProducers, ProducerStates } from '../partition/producer-states.ts'
@@ -79,7 +80,7 @@ export class ReplicaLog {
   readonly #listener: LogListener
   #stored: PartitionLog | undefined
   #derived: DerivedState | undefined
-  #pending: Batch[] = []
+  #pending: readonly Batch[] = none
   #usesReserve = false
   #queue: Promise<boolean> | undefined
   #isClosed = false
@@ -172,7 +173,8 @@ export class ReplicaLog {
     const { maxTimestamp } = header
     const timestampMs = maxTimestamp < 0 ? wallTimeMs : Math.min(maxTimestamp, Number.MAX_SAFE_INTEGER)
     this.#usesReserve = usesReserve && (this.#usesReserve || this.#pending.length === 0)
-    this.#pending.push({ baseOffset: this.nextOffset, count, epoch, timestampMs, attributes: 0, payload })
+    const batch = { baseOffset: this.nextOffset, count, epoch, timestampMs, attributes: 0, payload }
+    this.#pending = pushed(this.#pending, batch)
     this.nextOffset += count
     this.producers.record(header, baseOffset, wallTimeMs, header.isControl ? readMarker(payload) : undefined)
     this.#context.buffer(payload.length)
@@ -304,7 +306,7 @@ export class ReplicaLog {
     await endOfTurn()
     const batches = this.#pending
     if (batches.length === 0) return
-    this.#pending = []
+    this.#pending = none
     const bytes = payloadBytes(batches)
     const usesReserve = this.#usesReserve
     try {
@@ -401,7 +403,7 @@ export class ReplicaLog {
   /** Takes back the offsets and sequence numbers of the appends that are not durable. */
   #rollBack(): void {
     this.#context.buffer(-payloadBytes(this.#pending))
-    this.#pending = []
+    this.#pending = none
     this.rollbacks++
     this.nextOffset = this.endOffset
     this.producers = new ProducerStates(this.producers.before(this.endOffset))

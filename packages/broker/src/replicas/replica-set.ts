@@ -2,9 +2,11 @@ import { type ControllerImage, emptyImage, OfflineDirectory } from '@quorate/con
 import { inTurns, type Turns } from '../delta-applier/in-turns.ts'
 import { directoryOf, type LocalPartition, partitionKey } from '../delta-applier/local-partitions.ts'
 import type { DeltaPublisher, LocalChanges } from '../delta-applier/publisher.ts'
+import { SharedLists } from '../lists.ts'
 import { type TopicConfig, topicConfig } from '../partition/topic-config.ts'
 import type { LogKind, LogName } from '../partition/log-name.ts'
 import { forEach, visitAll } from '../serial.ts'
+import { keptPartition } from './kept-partition.ts'
 import { ReplicaIndex } from './replica-index.ts'
 import { Replica, type ReplicaContext } from './replica.ts'
 
@@ -43,6 +45,7 @@ export class ReplicaSet implements DeltaPublisher {
   readonly #context: ReplicaContext & ReplicaSetContext
   readonly #replicas = new Map<string, Replica>()
   readonly #configs = new Map<string, TopicConfig>()
+  readonly #lists = new SharedLists()
 
   #offset = 0
 
@@ -80,9 +83,10 @@ export class ReplicaSet implements DeltaPublisher {
     const deleted: Replica[] = []
     await inTurns(deletes, (partition) => this.#take(partition, deleted), turns)
     await this.#adopt(followers, turns)
+    const kept = (partition: LocalPartition): LocalPartition => keptPartition(partition, this.#lists)
     for (const assigned of [leaders, followers])
-      await inTurns(assigned, (partition) => this.#replicaOf(partition).assign(partition), turns)
-    await inTurns(isrChanges, (partition) => this.#replicaOf(partition).update(partition), turns)
+      await inTurns(assigned, (partition) => this.#replicaOf(partition).assign(kept(partition)), turns)
+    await inTurns(isrChanges, (partition) => this.#replicaOf(partition).update(kept(partition)), turns)
     if (configs.length > 0) await this.reviewLeaders(signal)
     const restoredAt = this.#context.restoredAt()
     // A partition that vanishes in a recovery was forgotten, not removed.

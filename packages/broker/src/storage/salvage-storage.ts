@@ -1,5 +1,6 @@
 import type { Offset } from '@quorate/base'
 import { LogError } from '@quorate/log'
+import { toBytes } from './files/byte-string.ts'
 import { ifMissing, ioError } from './files/disk-errors.ts'
 import type { FileStorage, FileStorageOptions } from './files/file-storage.ts'
 import { Entry } from './files/layout.ts'
@@ -70,7 +71,8 @@ export async function salvageDirectory(
     )
   const lostInMigration = new Map<string, OffsetRange[]>()
   const salvage = async (log: StoredLog, neighbors: Neighbors, repairer?: Repairer): Promise<SalvagedLog> => {
-    const { name, checkpoint } = log.state
+    const { name } = log.state
+    const checkpoint = toBytes(log.state.checkpoint)
     const facts = (checkpoint && factsOf?.(name, checkpoint)) ?? { usedOffset: 0, uncompacted: checkpoint }
     let undecided: SalvagedLog['undecidedTransactions'] = []
     const { isDamaged, lost, mayHaveLostMore } = await salvageLog(log, facts, repairer, async (remainder) => {

@@ -26,7 +26,7 @@ t.test('pending batches that do not continue the last segment stop their log', (
   breaking(t, /pending batches start where/, async (storage, log) => {
     await append(log, 2)
     const stored = storage.stored('t-0')
-    stored.state.pending.shift()
+    stored.state.pending = stored.state.pending.slice(1)
     await stored.flush()
   }),
 )

@@ -1,6 +1,7 @@
 import { LogError } from '@quorate/log'
 import { visitAll } from '../../serial.ts'
 import { unpooled } from '../batch-list.ts'
+import { type ByteString, toByteString } from './byte-string.ts'
 import type { Disk, DiskFile } from './disk.ts'
 import { ifMissing } from './disk-errors.ts'
 import { encodeFrame, frameBody, frameHeaderBytes, unpack } from './frames.ts'
@@ -26,14 +27,14 @@ export type Frame =
   | readonly ['commit', number, Summary]
   | readonly ['closed']
 
-/** An encoded frame as a Latin-1 string, which takes half the memory of a small `Buffer`. */
-export type FrameText = string
+/** An encoded frame. */
+export type FrameText = ByteString
 
 /** What a copy has of one log. */
 interface ListedLog {
   readonly record: LogRecord
-  readonly text: FrameText
-  checkpoint: Uint8Array | undefined
+  readonly frameBytes: number
+  checkpoint: ByteString | undefined
 }
 
 /** One copy of the catalog, up to its last commit. */
@@ -81,13 +82,11 @@ export async function parseCopy(path: string, bytes: Buffer): Promise<Copy | und
   await visitAll(frames.slice(0, count), ({ frame, from, to }) => {
     if (frame[0] === 'log') {
       const [, record] = frame
-      const text = bytes.toString('latin1', from, to)
-      logs.set(record.id, { record, text, checkpoint: logs.get(record.id)?.checkpoint })
-    } else if (frame[0] === 'checkpoint') logs.get(frame[1])!.checkpoint = frame[2] ?? undefined
+      logs.set(record.id, { record, frameBytes: to - from, checkpoint: logs.get(record.id)?.checkpoint })
+    } else if (frame[0] === 'checkpoint') logs.get(frame[1])!.checkpoint = toByteString(frame[2] ?? undefined)
     else if (frame[0] === 'deleted') logs.delete(frame[1])
   })
   // A view would keep the whole file in memory.
-  await visitAll(logs.values(), (log) => (log.checkpoint &&= unpooled(log.checkpoint)))
   const summary = { ...last.summary, marker: unpooled(last.summary.marker) }
   return { ...last, summary, logs, isClosed: frames[count]?.frame[0] === 'closed' }
 }

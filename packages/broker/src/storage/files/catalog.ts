@@ -1,5 +1,7 @@
 import { join } from 'node:path'
+import { Packr } from 'msgpackr/pack'
 import { Serial, visitAll } from '../../serial.ts'
+import { type ByteString, toBytes } from './byte-string.ts'
 import {
   appendTo,
   type Frame,
@@ -18,10 +20,14 @@ import type { Tuning } from './tuning.ts'
 
 /** The latest state of one log. Its checkpoint is usually the one that the open log has, and so costs no memory. */
 interface Listing {
-  readonly id: number
-  readonly text: FrameText
-  readonly checkpoint: Uint8Array | undefined
+  /** Its record, packed by {@link inMemory}. */
+  readonly packed: ByteString
+  readonly frameBytes: number
+  readonly checkpoint: ByteString | undefined
 }
+
+/** Keeps the names of the fields once for all records, which leaves a third of a frame. Its output is never stored. */
+const inMemory = new Packr({ structures: [] })
 
 /** What its frame adds to a checkpoint, at most. */
 const checkpointOverheadBytes = 30
@@ -86,9 +92,9 @@ export class Catalog {
       if ((copy?.commits ?? 0) < best.commits - 1) onBadCopy(paths[index]!)
     const catalog = new Catalog(place, best.summary)
     const logs: LogState[] = []
-    await visitAll(best.logs.values(), ({ record, text, checkpoint }) => {
+    await visitAll(best.logs.values(), ({ record, frameBytes, checkpoint }) => {
       logs.push(stateOf(record, checkpoint))
-      catalog.#list({ id: record.id, text, checkpoint })
+      catalog.#list(record, frameBytes, checkpoint)
     })
     catalog.exists = true
     catalog.#commits = best.commits
@@ -111,14 +117,14 @@ export class Catalog {
   }
 
   /** Includes a log in the next commit. The caller has synced its files. */
-  put(record: LogRecord, checkpoint: Uint8Array | undefined): void {
-    const { id } = record
+  put(record: LogRecord, checkpoint: ByteString | undefined): void {
     const text = textOf(['log', record])
-    const before = this.#list({ id, text, checkpoint })
+    const before = this.#list(record, text.length, checkpoint)
     // A catalog that is rewritten needs no list of changes, which would grow while commits fail.
     if (this.#byteLength === undefined && !this.#serial.isBusy) return
     this.#unsaved.push(text)
-    if (checkpoint !== before?.checkpoint) this.#unsaved.push(['checkpoint', id, checkpoint ?? null])
+    if (checkpoint !== before?.checkpoint)
+      this.#unsaved.push(textOf(['checkpoint', record.id, toBytes(checkpoint) ?? null]))
   }
 
   /** Leaves a log out from the next commit on. The caller has removed its directory durably. */
@@ -155,23 +161,25 @@ export class Catalog {
   }
 
   /** @returns the listing that it replaces */
-  #list(listing: Listing): Listing | undefined {
-    const before = this.#logs.get(listing.id)
-    this.#logs.set(listing.id, listing)
+  #list(record: LogRecord, frameBytes: number, checkpoint: ByteString | undefined): Listing | undefined {
+    const listing = { packed: inMemory.pack(record).toString('latin1'), frameBytes, checkpoint }
+    const before = this.#logs.get(record.id)
+    this.#logs.set(record.id, listing)
     this.#contentBytes += bytesOf(listing) - (before ? bytesOf(before) : 0)
     return before
   }
 }
 
-function bytesOf({ text, checkpoint }: Listing): number {
-  return text.length + (checkpoint ? checkpoint.length + checkpointOverheadBytes : 0)
+function bytesOf({ frameBytes, checkpoint }: Listing): number {
+  return frameBytes + (checkpoint !== undefined ? checkpoint.length + checkpointOverheadBytes : 0)
 }
 
-function* framesOf(listings: readonly Listing[], tail: readonly Frame[]): Generator<Frame | FrameText> {
+function* framesOf(listings: readonly Listing[], tail: readonly Frame[]): Generator<Frame> {
   yield ['version', version]
-  for (const { id, text, checkpoint } of listings) {
-    yield text
-    if (checkpoint !== undefined) yield ['checkpoint', id, checkpoint]
+  for (const { packed, checkpoint } of listings) {
+    const record = inMemory.unpack(toBytes(packed)!) as LogRecord
+    yield ['log', record]
+    if (checkpoint !== undefined) yield ['checkpoint', record.id, toBytes(checkpoint)!]
   }
   yield* tail
 }

@@ -3,6 +3,7 @@ import { LogError } from '@quorate/log'
 import { Serial } from '../../serial.ts'
 import { retainable, unpooled } from '../batch-list.ts'
 import type { PartitionLog, PartitionWrite } from '../partition-log.ts'
+import { toBytes } from './byte-string.ts'
 import { type Change, Kind, offsetForSize, type Segment } from './log-state.ts'
 import { canJoinReplacements, replacedSegments } from './rewrite-plan.ts'
 import type { StoredLog } from './stored-log.ts'
@@ -50,7 +51,7 @@ export class FileLog implements PartitionLog {
   }
 
   get checkpoint(): Uint8Array | undefined {
-    return this.#log.state.checkpoint
+    return toBytes(this.#log.state.checkpoint)
   }
 
   write({ truncateTo, batches = [], checkpoint, usesReserve }: PartitionWrite): Promise<void> {

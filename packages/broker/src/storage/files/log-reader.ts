@@ -54,7 +54,7 @@ export class LogReader {
 
   /** Implements `PartitionLog.offsetForTimestamp`. It reads only side files. Call it while the segments do not change. */
   async offsetForTimestamp(timestampMs: number): Promise<Offset | undefined> {
-    const { segments, pending, replacements, startOffset } = this.#state
+    const { segments, replacements, startOffset } = this.#state
     const first = replacements.length === 0 ? this.#first : undefined
     if (
       first?.startOffset === startOffset &&
@@ -88,7 +88,7 @@ export class LogReader {
         return earliest(found)
       }
     }
-    return earliest(pending.find(isWanted))
+    return earliest(this.#state.pending.find(isWanted))
   }
 
   /** Reads from one source. Returns `undefined` if a deletion or a rewrite has removed it meanwhile. */

@@ -1,5 +1,7 @@
 import { type Batch, type EpochStart, nextOffset, type Offset } from '@quorate/base'
+import { none, pushed } from '../../lists.ts'
 import { batchIndex, payloadBytes } from '../batch-list.ts'
+import { type ByteString, toByteString } from './byte-string.ts'
 import type { SegmentId } from './layout.ts'
 
 /** A range of a log in a pair of files. Files only grow; anything beyond their recorded lengths is not trusted. */
@@ -34,12 +36,12 @@ export interface LogRecord {
 
 /** A log: its files, and the batches that are durable only in the journal. */
 export interface LogState extends LogRecord {
-  checkpoint: Uint8Array | undefined
+  checkpoint: ByteString | undefined
   /** The batches after the last segment. */
-  pending: Batch[]
+  pending: readonly Batch[]
   pendingBytes: number
   /** Ascending. They take the place of the batches with the same offsets, until those segments are rewritten. */
-  replacements: Batch[]
+  replacements: readonly Batch[]
 }
 
 /** The kinds of change, with their numbers in the journal. */
@@ -89,7 +91,7 @@ export function isForeign({ sequence }: LogRecord): boolean {
   return sequence === 0
 }
 
-export function stateOf(record: LogRecord, checkpoint?: Uint8Array): LogState {
+export function stateOf(record: LogRecord, checkpoint?: ByteString): LogState {
   // A spread with further fields would give each log a hidden class of its own, which is larger than the log.
   const {
     id,
@@ -115,9 +117,9 @@ export function stateOf(record: LogRecord, checkpoint?: Uint8Array): LogState {
     deletedSinceMs,
     isDamaged,
     checkpoint,
-    pending: [],
+    pending: none,
     pendingBytes: 0,
-    replacements: [],
+    replacements: none,
   }
 }
 
@@ -129,7 +131,7 @@ export function stateOf(record: LogRecord, checkpoint?: Uint8Array): LogState {
 export function applyChange(state: LogState, change: Change, { sequence, wallTimeMs }: Stamp): Segment[] {
   const { kind, offset, batches } = change
   state.sequence = sequence
-  state.checkpoint = change.checkpoint ?? state.checkpoint
+  state.checkpoint = toByteString(change.checkpoint) ?? state.checkpoint
   switch (kind) {
     case Kind.write: {
       const dropped = offset === undefined ? [] : truncate(state, offset)
@@ -160,7 +162,7 @@ function append(state: LogState, batches: readonly Batch[]): void {
   for (const batch of batches) {
     if (state.epochs.at(-1)?.epoch !== batch.epoch)
       state.epochs = state.epochs.concat({ epoch: batch.epoch, startOffset: batch.baseOffset })
-    state.pending.push(batch)
+    state.pending = pushed(state.pending, batch)
     state.pendingBytes += batch.payload.length
     state.endOffset = nextOffset(batch)
   }
@@ -170,8 +172,9 @@ function truncate(state: LogState, offset: Offset): Segment[] {
   if (offset <= state.startOffset) return reset(state, offset)
   state.endOffset = offset
   state.epochs = state.epochs.filter(({ startOffset }) => startOffset < offset)
-  state.pendingBytes -= payloadBytes(state.pending.splice(batchIndex(state.pending, offset)))
-  state.replacements.splice(batchIndex(state.replacements, offset))
+  state.pending = state.pending.slice(0, batchIndex(state.pending, offset))
+  state.pendingBytes = payloadBytes(state.pending)
+  state.replacements = state.replacements.slice(0, batchIndex(state.replacements, offset))
   const dropped = state.segments.splice(
     state.segments.findLastIndex(({ baseOffset }) => baseOffset < offset) + 1,
   )
@@ -185,8 +188,10 @@ function advanceStart(state: LogState, offset: Offset, wallTimeMs: number): Segm
   state.startOffset = offset
   const first = state.epochs.findLastIndex(({ startOffset }) => startOffset <= offset)
   state.epochs = state.epochs.slice(Math.max(0, first))
-  state.pendingBytes -= payloadBytes(state.pending.splice(0, batchIndex(state.pending, offset)))
-  state.replacements.splice(0, batchIndex(state.replacements, offset))
+  const deleted = state.pending.slice(0, batchIndex(state.pending, offset))
+  if (deleted.length > 0) state.pending = state.pending.slice(deleted.length)
+  state.pendingBytes -= payloadBytes(deleted)
+  state.replacements = state.replacements.slice(batchIndex(state.replacements, offset))
   const dropped = state.segments.splice(0, segmentIndex(state.segments, offset))
   if ((state.segments[0]?.baseOffset ?? offset) >= offset) state.deletedSinceMs = -1
   else if (dropped.length > 0 || state.deletedSinceMs < 0) state.deletedSinceMs = wallTimeMs
@@ -194,7 +199,7 @@ function advanceStart(state: LogState, offset: Offset, wallTimeMs: number): Segm
 }
 
 function reset(state: LogState, offset: Offset): Segment[] {
-  const batches = { pending: [], pendingBytes: 0, replacements: [] }
+  const batches = { pending: none, pendingBytes: 0, replacements: none }
   Object.assign(state, { startOffset: offset, endOffset: offset, epochs: [], deletedSinceMs: -1, ...batches })
   return state.segments.splice(0)
 }

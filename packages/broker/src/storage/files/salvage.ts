@@ -2,6 +2,7 @@ import { type Batch, type EpochStart, nextOffset, type Offset } from '@quorate/b
 import { isDamage } from '../../errors.ts'
 import { batchIndex, sliceBatches } from '../batch-list.ts'
 import { epochAt, fillGap, isFiller, joinRanges, type OffsetRange } from '../gaps.ts'
+import { toBytes, toByteString } from './byte-string.ts'
 import { isForeign, type Segment } from './log-state.ts'
 import { scavenge } from './scavenge.ts'
 import { newSegment, type SegmentFiles } from './segment-files.ts'
@@ -96,8 +97,13 @@ export async function salvageLog(
       epoch !== epochAt(knownEpochs, startOffset) &&
       !holes.some(({ from, to }) => from <= startOffset && startOffset < to),
   )
-  if (wasMarked) state.checkpoint = isRewound ? undefined : facts.uncompacted
-  const amendment = await review({ ...state, mayHaveLostMore, batches: contents.all(strays, wasMarked) })
+  if (wasMarked) state.checkpoint = isRewound ? undefined : toByteString(facts.uncompacted)
+  const amendment = await review({
+    ...state,
+    checkpoint: toBytes(state.checkpoint),
+    mayHaveLostMore,
+    batches: contents.all(strays, wasMarked),
+  })
   const rewritten = state.segments.filter(
     (segment) =>
       damaged.includes(segment) ||
@@ -124,7 +130,7 @@ export async function salvageLog(
       else if (isListed) await files.cutBack(segment).then(() => files.sync(segment))
     }
     // Only now: a salvage that continues after a crash must find the same evidence.
-    if (amendment !== undefined) state.checkpoint = amendment.checkpoint
+    if (amendment !== undefined) state.checkpoint = toByteString(amendment.checkpoint)
     state.isDamaged = false
     await log.settle()
   }
@@ -143,7 +149,8 @@ class Contents {
     this.#files = log.files
     if (pending.length === 0) return
     segments.push({ ...newSegment(pending[0]!.baseOffset, -1), endOffset })
-    this.#unwritten.set(segments.at(-1)!, pending.splice(0))
+    this.#unwritten.set(segments.at(-1)!, pending)
+    log.state.pending = []
   }
 
   /** The offsets that have no readable batch. */

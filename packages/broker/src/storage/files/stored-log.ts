@@ -20,6 +20,7 @@ import {
 } from '@quorate/base'
 import { LogError } from '@quorate/log'
 import { isDamage } from '../../errors.ts'
+import { none, orNone } from '../../lists.ts'
 import { Serial } from '../../serial.ts'
 import { payloadBytes, sliceBatches } from '../batch-list.ts'
 import type { Catalog } from './catalog.ts'
@@ -68,7 +69,7 @@ export class StoredLog {
   /** Absent while the log is idle. */
   #unsyncedSegments: Set<Segment> | undefined
   /** Rewritten segments, which the catalog may still refer to. */
-  #obsolete: Segment[] = []
+  #obsolete: readonly Segment[] = none
   /** The catalog's next commit no longer refers to them. */
   #isRemovalDue = false
   #segmentBytes: number
@@ -199,7 +200,7 @@ export class StoredLog {
     this.#isRemovalDue = true
     await this.#context.catalog.commit()
     await this.#changing.run(() => this.files.remove(this.#obsolete))
-    this.#obsolete = []
+    this.#obsolete = none
     this.#isRemovalDue = false
   }
 
@@ -211,7 +212,7 @@ export class StoredLog {
     await this.#reconcile().catch((error: unknown) => this.markDamaged(error))
     if (state.replacements.length > 0 && !state.isDamaged)
       await this.#rewrite(this.#copyOf(replacedSegments(state, this.#context.tuning)))
-    state.replacements = []
+    state.replacements = none
     const rewrite = plan?.()
     if (rewrite !== undefined) await this.#rewrite(rewrite)
     const { id, name, previousName, startOffset, deletedSinceMs, isDamaged } = state
@@ -274,7 +275,7 @@ export class StoredLog {
       }
       // Unlike `push` and `splice`, these leave no spare capacity in an idle log.
       if (segment !== last) state.segments = state.segments.concat(segment)
-      state.pending = state.pending.slice(batches.length)
+      state.pending = orNone(state.pending.slice(batches.length))
       state.pendingBytes -= payloadBytes(batches)
       this.#segmentBytes += segmentBytes(segment)
       this.#unsynced.add(segment)
@@ -340,7 +341,7 @@ export class StoredLog {
     state.segments.splice(index, segments.length, ...written)
     for (const segment of segments) this.#unsynced.delete(segment)
     for (const segment of written) this.#unsynced.add(segment)
-    this.#obsolete.push(...segments)
+    this.#obsolete = this.#obsolete.concat(segments)
     this.#segmentBytes = totalBytes(state.segments)
   }
 
