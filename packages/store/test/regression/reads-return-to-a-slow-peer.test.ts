@@ -1,5 +1,8 @@
-import { sleep } from '@quorate/base'
+import { silentLogger, sleep } from '@quorate/base'
+import { manualClock } from '@quorate/base/testing'
+import { RpcError } from '@quorate/transport'
 import t from 'tap'
+import { LostPeers } from '../../src/api/client/lost-peers.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { threeVoters } from '../support/client-site.ts'
 
@@ -36,4 +39,26 @@ t.test('reads rarely return to a peer that keeps timing out', async (t) => {
   link.isSlow = false
   t.equal(await slowReads(25), 0)
   t.ok(link.served > 0, 'they do return')
+})
+
+t.test('the timeouts of a peer count only until it has served for ten minutes', async (t) => {
+  const clock = manualClock()
+  const node = { storeId: 'own', restoredAt: 0, ready: true, isObserver: false, offset: 0 }
+  const lost = new LostPeers({
+    peers: ['peer'],
+    connections: { ask: async () => Buffer.from(JSON.stringify(node)) },
+    storeId: () => 'own',
+    readOffset: () => 0,
+    clock,
+    logger: silentLogger,
+  })
+  const secondsAway: number[] = []
+  for (const servedMinutes of [0, 11, 11, 9, 0, 0, 0, 0, 0, 0, 11]) {
+    await clock.advance(servedMinutes * 60_000)
+    lost.add('peer', new RpcError('RPC_TIMEOUT', 'no response'))
+    const lostMs = clock.now()
+    while (lost.preferredTo('voter') === undefined) await clock.advance(1_000)
+    secondsAway.push((clock.now() - lostMs) / 1_000)
+  }
+  t.same(secondsAway, [1, 1, 1, 31, 61, 121, 241, 481, 601, 601, 1])
 })

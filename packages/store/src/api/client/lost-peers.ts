@@ -50,9 +50,12 @@ export class LostPeers {
     const isTimeout = errorCode(error) === 'RPC_TIMEOUT'
     // The requests that fail before the peer has responded to a probe are one failure.
     if (known !== undefined && known.offset === undefined && (isTimeout || known.timeouts === 0)) return
-    const timeouts = isTimeout ? (known?.timeouts ?? 0) + 1 : 0
+    const nowMs = this.#options.clock.now()
+    // Probes end when reads return. Without this limit, unrelated outages would add up for as long as the client runs.
+    const isRecent = known !== undefined && nowMs - known.probeAtMs < afterTimeouts.maxMs
+    const timeouts = isTimeout ? (isRecent ? known.timeouts : 0) + 1 : 0
     const waitMs = timeouts < 2 ? 0 : Math.min(afterTimeouts.maxMs, afterTimeouts.minMs * 2 ** (timeouts - 2))
-    const probeAtMs = this.#options.clock.now() + waitMs
+    const probeAtMs = nowMs + waitMs
     this.#peers.set(place, { place, timeouts, probeAtMs, backoffMs: backoff.minMs })
   }
 
