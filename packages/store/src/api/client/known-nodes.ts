@@ -58,6 +58,10 @@ export class KnownNodes {
   #votersTag = 0
   #refreshAtMs = -Infinity
   #isRefreshing = false
+  /** A leader that a peer has named before the new quorum had an id. It tells the id in that peer's place. */
+  #firstLeader: Address | undefined
+  /** The peers that have responded as voters since the list of voters last changed. They may be aliases. */
+  readonly #votingPeers = new Set<Address>()
 
   constructor(options: KnownNodesOptions) {
     this.#options = options
@@ -87,6 +91,12 @@ export class KnownNodes {
   /** The connection to `address` has ended, and the next one may lead to another store. */
   disconnected(address: Address): void {
     this.#addresses.on(address, 'outdated')
+  }
+
+  /** Whether nothing shows that the node is one of the latest voters. */
+  readonly isUnlisted = (address: Address): boolean => {
+    const { voters } = this.store
+    return voters.length > 0 && !voters.includes(address) && !this.#votingPeers.has(address)
   }
 
   /** Sends a message, and learns the voters from the node that responds. @throws what `NodeConnections.ask` throws */
@@ -188,14 +198,20 @@ export class KnownNodes {
   async #locate(address: Address, timeoutMs?: number): Promise<Located | undefined> {
     const { peers, connections, clock } = this.#options
     const located = decodeLocated(await connections.ask(address, encodeLocateQuestion(), timeoutMs))
-    const { storeId, restoredAt, ready } = located
+    const { storeId, restoredAt, leader } = located
     const isFirst = this.store.id === undefined
-    // A new quorum has a leader before it has an id. A client that used that leader would later accept any store at its address.
-    const leader = isFirst && storeId === undefined && ready === false ? undefined : located.leader
-    if (peers.includes(address)) await this.store.meet(address, located)
+    const isPeer = peers.includes(address)
+    if (isPeer || (isFirst && address === this.#firstLeader)) await this.store.meet(address, located)
+    const lacksId = leader !== undefined && this.store.id === undefined && restoredAt !== undefined
+    if (lacksId && isPeer) this.#firstLeader = leader.address
     const isOwn = storeId === undefined || storeId === this.store.id
-    if (isOwn && storeId !== undefined && leader?.voters !== undefined) this.#learn(leader.voters)
-    this.#refreshAtMs = clock.now() + (leader && !leader.voters ? unlistedRefreshMs : refreshMs)
+    if (isOwn && storeId !== undefined && leader?.voters !== undefined) {
+      this.#learn(leader.voters)
+      if (isPeer && located.isObserver === false) this.#votingPeers.add(address)
+    }
+    const pauseMs = leader && !leader.voters ? unlistedRefreshMs : refreshMs
+    // A client that became idle without the id would later accept any store at that address.
+    this.#refreshAtMs = lacksId ? -Infinity : clock.now() + pauseMs
     if (!isOwn) {
       this.#addresses.on(address, 'differed')
       return undefined
@@ -204,7 +220,7 @@ export class KnownNodes {
     this.#addresses.on(address, storeId !== undefined || restoredAt === undefined ? 'identified' : 'unjoined')
     // The first commands of a client need not name the store that it has just found.
     if (isFirst && leader !== undefined) this.#addresses.on(leader.address, 'identified')
-    return { ...located, leader }
+    return located
   }
 
   /** Requests share a check, so that they keep their order. It repeats its question, because a frame may be lost. */
@@ -254,13 +270,15 @@ export class KnownNodes {
       .then((located) => {
         this.#isRefreshing = false
         // The node had this tag before it listed the voters, so the list is at least as new.
-        if (located?.leader?.voters !== undefined) this.#votersTag = votersTag
+        if (located?.storeId !== undefined && located.leader?.voters !== undefined)
+          this.#votersTag = votersTag
       })
   }
 
   /** Earlier voters stay within the limit, because the node that responded may lag. */
   #learn(voters: readonly Address[]): void {
     const { peers, connections } = this.#options
+    if (String(voters.toSorted()) !== String(this.store.voters.toSorted())) this.#votingPeers.clear()
     this.store.voters = voters
     const known = new Set([...voters, ...this.places.splice(peers.length)])
     const learned = [...known].filter((address) => !peers.includes(address))

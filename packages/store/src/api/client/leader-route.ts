@@ -41,7 +41,7 @@ export class LeaderRoute {
       places: nodes.places,
       clock,
       isNeeded: () => !this.#caller.isIdle || this.#waiting > 0,
-      isUnlisted: (address) => nodes.store.voters.length > 0 && !nodes.store.voters.includes(address),
+      isUnlisted: nodes.isUnlisted,
       ask: (address) => this.#noted(address, nodes.leaderAt(address)),
       onFound: (...found) => this.#found(...found),
     })

@@ -36,23 +36,44 @@ t.test('a lost request does not hold later ones beyond the check of the store', 
   t.same(responses, [refused, later])
 })
 
-t.test('a new client takes a leader only together with the id of its store', async (t) => {
-  const leader = { term: 1, leaderId: 2, address: 'n2', voters: ['n1', 'n2', 'n3'] }
-  let node: object = { ready: false }
-  const nodes = new KnownNodes({
-    peers: ['n1'],
+const leader = { term: 1, leaderId: 2, address: 'n2', voters: ['n1', 'n2', 'n3'] }
+
+/** Every node responds with the current fields of `node`. */
+function nodesOf(peers: string[], node: object) {
+  const common = { restoredAt: 0, ready: false, isObserver: false, leader }
+  return new KnownNodes({
+    peers,
     clock: manualClock(),
     logger: silentLogger,
     connections: {
       isClosed: false,
       forget() {},
-      ask: async () => Buffer.from(JSON.stringify({ ...node, restoredAt: 0, isObserver: false, leader })),
-      askTagged: async (_address, message) => ({ message, votersTag: 0 }),
+      ask: async () => Buffer.from(JSON.stringify({ ...common, ...node })),
+      askTagged: async (_address, message) => ({ message, votersTag: 7 }),
     },
   })
-  t.equal(await nodes.leaderAt('n1'), undefined, 'the first record of the quorum is not committed yet')
-  node = { ready: false, storeId: 'first' }
-  t.same(await nodes.leaderAt('n1'), leader)
-  t.equal(nodes.store.id, 'first')
-  t.same(nodes.places, leader.voters)
+}
+
+for (const peer of ['n1', 'n2'])
+  t.test(`a client of ${peer} learns its store from a leader that had no id when it was found`, async (t) => {
+    const node = {}
+    const nodes = nodesOf([peer], node)
+    t.same(await nodes.leaderAt(peer), leader)
+    for (const storeId of [undefined, 'first']) {
+      Object.assign(node, { storeId })
+      await nodes.askOwn('n2', Buffer.of(1))
+      await turn()
+      t.equal(nodes.store.id, storeId)
+    }
+    t.same(nodes.places.toSorted(), leader.voters)
+  })
+
+t.test('a peer is an alias of a voter from its response until the voters change', async (t) => {
+  const node = { storeId: 'first' }
+  const nodes = nodesOf(['alias', 'other'], node)
+  for (const address of ['alias', 'n1']) await nodes.leaderAt(address)
+  t.same(nodes.places.filter(nodes.isUnlisted), ['other'])
+  Object.assign(node, { isObserver: true, leader: { ...leader, voters: ['n2', 'n3'] } })
+  await nodes.leaderAt('other')
+  t.same(nodes.places.filter(nodes.isUnlisted), ['alias', 'other', 'n1'])
 })
