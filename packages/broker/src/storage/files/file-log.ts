@@ -51,7 +51,8 @@ export class FileLog implements PartitionLog {
   }
 
   get checkpoint(): Uint8Array | undefined {
-    return toBytes(this.#log.state.checkpoint)
+    const bytes = toBytes(this.#log.state.checkpoint)
+    return bytes && unpooled(bytes)
   }
 
   write({ truncateTo, batches = [], checkpoint, usesReserve }: PartitionWrite): Promise<void> {
