@@ -2,7 +2,7 @@ import { LogError } from '@quorate/log'
 import { visitAll } from '../../serial.ts'
 import { unpooled } from '../batch-list.ts'
 import { type ByteString, toByteString } from './byte-string.ts'
-import type { Disk, DiskFile } from './disk.ts'
+import { byteLengthOf, type Disk, type DiskFile } from './disk.ts'
 import { ifMissing } from './disk-errors.ts'
 import { encodeFrame, frameBody, frameHeaderBytes, unpack } from './frames.ts'
 import type { LogRecord } from './log-state.ts'
@@ -115,43 +115,53 @@ export async function appendTo(
   for (const path of paths) {
     await using file = await disk.open(path, 'existing').catch(ifMissing)
     if (file === undefined) return undefined
-    end = await writeFrames(file, position, frames)
+    end = await writePieces(file, position, piecesOf(frames))
   }
   return end
 }
 
-/** Replaces a copy, without syncing its directory. @returns its length */
+/** Replaces one copy after the other, without syncing their directory. It reads `frames` once. @returns their length */
 export async function replace(
   disk: Disk,
-  path: string,
-  frames: Iterable<Frame | FrameText>,
+  paths: readonly string[],
+  frames: Iterable<Frame>,
 ): Promise<number> {
-  const aside = `${path}+new`
-  const write = async (): Promise<number> => {
-    await using file = await disk.open(aside, 'empty')
-    return await writeFrames(file, 0, frames)
+  const encoded: Buffer[] = []
+  function* encode(): Generator<Buffer> {
+    for (const piece of piecesOf(frames)) {
+      encoded.push(piece)
+      yield piece
+    }
   }
-  const end = await write()
-  await disk.rename(aside, path)
-  return end
+  const write = async (path: string): Promise<void> => {
+    await using file = await disk.open(path, 'empty')
+    await writePieces(file, 0, encoded.length > 0 ? encoded : encode())
+  }
+  for (const path of paths) {
+    const aside = `${path}+new`
+    await write(aside)
+    await disk.rename(aside, path)
+  }
+  return byteLengthOf(encoded)
 }
 
-async function writeFrames(
-  file: DiskFile,
-  position: number,
-  frames: Iterable<Frame | FrameText>,
-): Promise<number> {
+function* piecesOf(frames: Iterable<Frame | FrameText>): Generator<Buffer> {
   let text = ''
-  const flush = async (): Promise<void> => {
-    await file.write(position, [Buffer.from(text, 'latin1')])
-    position += text.length
-    text = ''
-  }
   for (const frame of frames) {
-    if (text.length >= writeBytes) await flush()
+    if (text.length >= writeBytes) {
+      yield Buffer.from(text, 'latin1')
+      text = ''
+    }
     text += typeof frame === 'string' ? frame : textOf(frame)
   }
-  await flush()
+  yield Buffer.from(text, 'latin1')
+}
+
+async function writePieces(file: DiskFile, position: number, pieces: Iterable<Buffer>): Promise<number> {
+  for (const piece of pieces) {
+    await file.write(position, [piece])
+    position += piece.length
+  }
   await file.sync()
   return position
 }

@@ -153,7 +153,7 @@ export class Catalog {
       let byteLength = isSmall ? await appendTo(disk, files, position, added) : undefined
       if (byteLength === undefined) {
         const listings = [...this.#logs.values()]
-        for (const file of files) byteLength = await replace(disk, file, framesOf(listings, tail))
+        byteLength = await replace(disk, files, framesOf(listings, tail))
         await disk.syncDirectory(path)
       }
       this.#byteLength = byteLength
