@@ -85,6 +85,8 @@ t.test('after a replay beyond the limit on memory, writes go in step with the fl
   t.equal(log.endOffset, 11, 'the first needs no flush, and the second does')
   flushes.resolve()
   await writes
+  // The directory cannot be removed while flushes create files in it.
+  await pass(0)
 })
 
 t.test('a catalog that takes several writes is read back whole', async (t) => {
