@@ -7,7 +7,10 @@ export function asBuffer(bytes: Uint8Array): Buffer {
 
 /** Reads a signed big-endian int64. Values beyond ±2^53 are rounded. */
 export function readInt64(buffer: Buffer, position: number): number {
-  return buffer.readInt32BE(position) * two32 + buffer.readUInt32BE(position + 4)
+  const high = buffer.readInt32BE(position)
+  const low = buffer.readInt32BE(position + 4)
+  // V8 boxes the result of the multiplication, and from then on every field that has held one.
+  return high === low >> 31 ? low : high * two32 + (low >>> 0)
 }
 
 /** Writes a signed big-endian int64. 2^63, which is how the largest int64 is read, is written as the largest int64. */

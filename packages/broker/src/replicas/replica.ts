@@ -26,6 +26,11 @@ export interface ReplicaContext
   readonly onDeadline: (replica: Replica, deadlineMs: number) => void
 }
 
+/** Waits for changes of a replica. `onChange` gets the watcher itself, so that many watchers can share one function. */
+interface Watcher {
+  onChange(watcher: this): void
+}
+
 /** One partition on this broker: connects its log with its role, and tells waiting requests when either changes. */
 export class Replica {
   readonly key: string
@@ -42,7 +47,7 @@ export class Replica {
   /** Whether it has ever had a role in this process. */
   hasServed = false
   readonly #context: ReplicaContext
-  #watchers: Set<() => void> | undefined
+  #watchers: Set<Watcher> | undefined
   /** Counts role changes, so that one that waited for the log can tell that it is obsolete. */
   #roleChanges = 0
   #appends: Serial | undefined
@@ -101,11 +106,11 @@ export class Replica {
   }
 
   /** Calls `watcher` whenever the role or an offset may have changed, until {@link Replica.unwatch}. */
-  watch(watcher: () => void): void {
+  watch(watcher: Watcher): void {
     ;(this.#watchers ??= new Set()).add(watcher)
   }
 
-  unwatch(watcher: () => void): void {
+  unwatch(watcher: Watcher): void {
     this.#watchers?.delete(watcher)
   }
 
@@ -189,7 +194,7 @@ export class Replica {
       if (deadlineMs < Infinity) onDeadline(this, deadlineMs)
     }
     this.#context.onReviewed(this)
-    if (this.#watchers !== undefined) for (const watcher of this.#watchers) watcher()
+    if (this.#watchers !== undefined) for (const watcher of this.#watchers) watcher.onChange(watcher)
   }
 
   #facts({ minInsyncReplicas } = this.config): LeaderFacts {

@@ -67,7 +67,7 @@ export class Waits {
         release?.()
         signal?.removeEventListener('abort', giveUp)
         this.#checks.delete(recheck)
-        for (const replica of replicas) replica.unwatch(recheck)
+        for (const replica of replicas) replica.unwatch(watcher)
         resolve(result)
       }
       const giveUp = (): void => finish()
@@ -75,10 +75,11 @@ export class Waits {
         const result = check()
         if (result !== undefined) finish(result)
       }
+      const watcher = { onChange: recheck }
       const cancelTimer = timeoutMs === Infinity ? () => undefined : this.#clock.setTimer(timeoutMs, giveUp)
       signal?.addEventListener('abort', giveUp, { once: true })
       this.#checks.add(recheck)
-      for (const replica of replicas) replica.watch(recheck)
+      for (const replica of replicas) replica.watch(watcher)
     })
   }
 

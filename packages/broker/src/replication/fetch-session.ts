@@ -31,7 +31,7 @@ interface Subscription {
   readonly replica: Replica
   readonly leader: LeaderState
   readonly diverging: EpochEnding | 'reset' | undefined
-  readonly watcher: () => void
+  readonly onChange: (subscription: Subscription) => void
 }
 
 const longestWaitMs = 30_000
@@ -123,9 +123,15 @@ export class FetchSession {
     )
       return this.#postpone(key, position)
     const diverging = divergence(replica.log, leader.epochStartOffset, position)
-    const subscription = { position, replica, leader, diverging, watcher: () => this.#classify(subscription) }
+    const subscription = {
+      position: keptPosition(position, replica),
+      replica,
+      leader,
+      diverging,
+      onChange: this.#classify,
+    }
     this.#subscriptions.set(replica.key, subscription)
-    replica.watch(subscription.watcher)
+    replica.watch(subscription)
     if (diverging === undefined) {
       const { fetchOffset, logStartOffset, cleanOffset } = position
       const fetch = {
@@ -144,7 +150,7 @@ export class FetchSession {
     this.#early.set(key, { position, sinceMs: this.#context.clock.now() })
   }
 
-  #classify(subscription: Subscription): void {
+  readonly #classify = (subscription: Subscription): void => {
     if (this.#isClosed) return this.#remove(subscription)
     const { position, replica, leader, diverging } = subscription
     const { log } = replica
@@ -184,7 +190,7 @@ export class FetchSession {
 
   #remove(subscription: Subscription): void {
     this.#context.throttle.remove(subscription)
-    subscription.replica.unwatch(subscription.watcher)
+    subscription.replica.unwatch(subscription)
     this.#subscriptions.delete(subscription.replica.key)
     this.#ready.delete(subscription)
     this.#stale.delete(subscription)
@@ -281,5 +287,21 @@ export class FetchSession {
         this.#context.logger.error({ err, partition: replica.name }, 'cannot read the log of a partition')
       return { answer: { ...common, kind: AnswerKind.retry }, bytes: 0 }
     }
+  }
+}
+
+/** A decoded position has its own copy of the topic id, and spare fields. An idle partition would keep those. */
+function keptPosition(position: Position, { partition }: Replica): Position {
+  return {
+    topicId: partition.topicId,
+    partitionId: position.partitionId,
+    leaderEpoch: position.leaderEpoch,
+    fetchOffset: position.fetchOffset,
+    lastFetchedEpoch: position.lastFetchedEpoch,
+    logStartOffset: position.logStartOffset,
+    highWatermark: position.highWatermark,
+    replicatedOffset: position.replicatedOffset,
+    compactedOffset: position.compactedOffset,
+    cleanOffset: position.cleanOffset,
   }
 }
