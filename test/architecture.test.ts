@@ -238,6 +238,7 @@ for (const name of packages) {
 const layers: Readonly<Record<string, readonly string[]>> = {
   'broker/src': [
     'errors.ts',
+    'lists.ts',
     'serial.ts',
     'controller-channel.ts',
     'observing',

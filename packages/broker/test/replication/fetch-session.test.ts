@@ -6,6 +6,7 @@ import { FetchSession } from '../../src/replication/fetch-session.ts'
 async function answeredHighWatermark(isAwaited: boolean): Promise<unknown> {
   let watcher = (): void => undefined
   const replica = {
+    partition: { topicId: 't' },
     leader: { leaderEpoch: 0, epochStartOffset: 0, hasFollower: () => true, fetched: () => undefined },
     log: {
       startOffset: 0,
@@ -13,7 +14,7 @@ async function answeredHighWatermark(isAwaited: boolean): Promise<unknown> {
       highWatermark: 20,
       read: async () => [{ baseOffset: 0, count: 10, payload: Buffer.alloc(100) }],
     },
-    watch: (given: () => void) => (watcher = given),
+    watch: (given: { onChange(self: unknown): void }) => (watcher = () => given.onChange(given)),
     unwatch: () => undefined,
     review: () => watcher(),
     isThrottled: () => false,
