@@ -22,8 +22,9 @@ export interface ElectOptions {
   readonly partitions?: readonly number[]
 }
 
-/** Partitions per request. */
-const atOnce = 10_000
+/** The controller's limit for the topics and partitions of a request together. */
+const maxNamed = 10_000
+const atOnce = maxNamed - 1
 const notNeeded = 'ELECTION_NOT_NEEDED'
 
 /** Elects leaders. Partitions that are led as they should be are left as they are. */
@@ -65,8 +66,8 @@ async function* partitionsOf(
     const slices = topics.flatMap((topic) => slicesOf(topic.name, topic.partitions))
     yield* chunks(slices, {
       mostItems: 1_000,
-      mostWeight: atOnce,
-      weightOf: ({ partitions }) => partitions.length,
+      mostWeight: maxNamed,
+      weightOf: ({ partitions }) => 1 + partitions.length,
     })
   }
 }

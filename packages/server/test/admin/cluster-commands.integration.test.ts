@@ -65,6 +65,17 @@ t.test('leaders are elected where it is needed, once the preferred replica is ba
   })
 })
 
+t.test('an election of more partitions than one request may name reaches each once', async (t) => {
+  await using cluster = await openCluster({ path: t.testdir() })
+  const sizes = { a: 5_000, b: 5_000, c: 10_000 }
+  for (const [name, numPartitions] of Object.entries(sizes))
+    await cluster.execute.createTopics({ topics: [{ name, numPartitions }] })
+  t.same(await electLeaders(cluster, { electionType: 'preferred' }), [])
+  const results = await electLeaders(cluster, { electionType: 'preferred', topics: Object.keys(sizes) })
+  t.equal(results.length, 20_000)
+  t.equal(new Set(results.map(({ topic, partition }) => `${topic}-${partition}`)).size, 20_000)
+})
+
 t.test('controllers know which ids producers were given, and forget brokers that are gone', async (t) => {
   await using cluster = await openCluster({ path: t.testdir() })
   t.same(await describeProducers(cluster), { nextProducerId: 0, lastBroker: null })
