@@ -96,15 +96,23 @@ export class InSyncSets implements ChangeReader<Controller> {
   async #run(): Promise<void> {
     const { signal } = this.#closing
     let failures = 0
+    let requeued = 0
     while (!signal.aborted) {
       const proposals = this.#takeProposals()
       if (proposals.length === 0) {
+        requeued = 0
         await this.#wake.promise
         this.#wake = Promise.withResolvers()
         continue
       }
-      const retry = await this.#propose(proposals)
+      const rejected = await this.#propose(proposals)
+      const retry = rejected ?? proposals
       for (const candidate of retry) this.#add(candidate)
+      requeued += retry.length
+      // The producers of a partition wait for each proposed member. A backoff for each request would add up to minutes.
+      const hasUnsent = proposals.length === maxPartitionsInRequest && requeued < this.#candidates.size
+      if (rejected !== undefined && hasUnsent) continue
+      requeued = 0
       failures = retry.length === 0 ? 0 : failures + 1
       if (failures > 0) await this.#backOff(failures)
     }
@@ -129,11 +137,11 @@ export class InSyncSets implements ChangeReader<Controller> {
     return this.#image && partition && isrProposal(this.#image, brokerId, partition)
   }
 
-  /** Sends one request. @returns the proposals that must be sent again */
-  async #propose(proposals: readonly IsrProposal[]): Promise<readonly IsrProposal[]> {
+  /** Sends one request. @returns the proposals that must be sent again, or `undefined` if the request failed */
+  async #propose(proposals: readonly IsrProposal[]): Promise<readonly IsrProposal[] | undefined> {
     const { brokerId, store } = this.#options
     const brokerEpoch = this.#options.brokerEpoch()
-    if (brokerEpoch === undefined) return proposals
+    if (brokerEpoch === undefined) return undefined
     try {
       const request = { brokerId, brokerEpoch, topics: byTopic(proposals) }
       const answer = await raceSignal(store.attempt.alterPartition(request), this.#closing.signal)
@@ -143,7 +151,7 @@ export class InSyncSets implements ChangeReader<Controller> {
       return proposals.filter((proposal) => this.#mustRetry(proposal, refusals))
     } catch (error) {
       this.#failed(error, proposals.length)
-      return proposals
+      return undefined
     }
   }
 
