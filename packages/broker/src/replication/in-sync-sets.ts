@@ -109,6 +109,7 @@ export class InSyncSets implements ChangeReader<Controller> {
       const retry = rejected ?? proposals
       for (const candidate of retry) this.#add(candidate)
       requeued += retry.length
+      if (requeued === 0) failures = 0
       // The producers of a partition wait for each proposed member. A backoff for each request would add up to minutes.
       const hasUnsent = proposals.length === maxPartitionsInRequest && requeued < this.#candidates.size
       if (rejected !== undefined && hasUnsent) continue

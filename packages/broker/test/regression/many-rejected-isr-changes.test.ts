@@ -5,12 +5,17 @@ import t from 'tap'
 import { InSyncSets } from '../../src/replication/in-sync-sets.ts'
 
 /** The partitions that are sent before the first backoff, and between that and the second. */
-async function sentBetweenBackoffs(count: number, error: string, { proposesAgain = false } = {}) {
+async function sentBetweenBackoffs(
+  count: number,
+  error: string,
+  { proposesAgain = false, acceptsAt = -1, delays = [] } = {},
+) {
   const pending = new Set(Array.from({ length: count }, (_, id) => id))
   let sent = 0
   let resume = () => {}
   const alterPartition = async ({ topics: [{ topicId, partitions }] }) => {
     sent += partitions.length
+    if (error === 'RPC_TIMEOUT' && sent === acceptsAt) return { topics: [] }
     if (error === 'RPC_TIMEOUT' || sent > 3 * count) throw new Error(error)
     return { topics: [{ topicId, partitions: partitions.map((partition) => ({ ...partition, error })) }] }
   }
@@ -28,7 +33,8 @@ async function sentBetweenBackoffs(count: number, error: string, { proposesAgain
     store: { attempt: { alterPartition } },
     clock: {
       ...systemClock,
-      setTimer(_, callback) {
+      setTimer(delayMs, callback) {
+        delays.push(delayMs)
         resume = callback
         return () => {}
       },
@@ -61,4 +67,10 @@ t.test('a leader backs off before it repeats them all', async (t) => {
 
 t.test('a leader backs off after each failed request', async (t) => {
   t.strictSame(await sentBetweenBackoffs(5_000, 'RPC_TIMEOUT'), [1_000, 1_000])
+})
+
+t.test('an accepted request resets the backoff', async (t) => {
+  const delays = []
+  t.strictSame(await sentBetweenBackoffs(5_000, 'RPC_TIMEOUT', { acceptsAt: 2_000, delays }), [1_000, 2_000])
+  t.strictSame(delays, [delays[0], delays[0]])
 })
