@@ -4,16 +4,20 @@ import { silentLogger, systemClock } from '@quorate/base'
 import t from 'tap'
 import { InSyncSets } from '../../src/replication/in-sync-sets.ts'
 
+interface Request {
+  topics: [{ topicId: string; partitions: object[] }]
+}
+
 /** The partitions that are sent before the first backoff, and between that and the second. */
 async function sentBetweenBackoffs(
   count: number,
   error: string,
-  { proposesAgain = false, acceptsAt = -1, delays = [] } = {},
+  { proposesAgain = false, acceptsAt = -1, delays = [] as number[] } = {},
 ) {
   const pending = new Set(Array.from({ length: count }, (_, id) => id))
   let sent = 0
   let resume = () => {}
-  const alterPartition = async ({ topics: [{ topicId, partitions }] }) => {
+  const alterPartition = async ({ topics: [{ topicId, partitions }] }: Request) => {
     sent += partitions.length
     if (error === 'RPC_TIMEOUT' && sent === acceptsAt) return { topics: [] }
     if (error === 'RPC_TIMEOUT' || sent > 3 * count) throw new Error(error)
@@ -30,7 +34,7 @@ async function sentBetweenBackoffs(
           : undefined,
       rejected: ({ partitionId }) => void (proposesAgain || pending.delete(partitionId)),
     },
-    store: { attempt: { alterPartition } },
+    store: { attempt: { alterPartition } as never },
     clock: {
       ...systemClock,
       setTimer(delayMs, callback) {
@@ -70,7 +74,7 @@ t.test('a leader backs off after each failed request', async (t) => {
 })
 
 t.test('an accepted request resets the backoff', async (t) => {
-  const delays = []
+  const delays: number[] = []
   t.strictSame(await sentBetweenBackoffs(5_000, 'RPC_TIMEOUT', { acceptsAt: 2_000, delays }), [1_000, 2_000])
   t.strictSame(delays, [delays[0], delays[0]])
 })
