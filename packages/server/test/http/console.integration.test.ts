@@ -83,7 +83,8 @@ t.test('Chromium shows every page of a live cluster', { skip }, async (t) => {
   await row('sensor-154').waitFor()
   t.equal(await page.locator('tbody tr').count(), 7)
   await keyboard.press('/')
-  await keyboard.type(' RDER')
+  // One input event, because the results for a prefix also include this topic.
+  await keyboard.insertText(' RDER')
   await row('orders').waitFor()
   t.equal(await page.locator('tbody tr').count(), 1)
   for (const key of ['Escape', 'j', 'Enter']) await keyboard.press(key)
@@ -122,11 +123,11 @@ t.test('Chromium shows every page of a live cluster', { skip }, async (t) => {
   t.not(await background(), light)
 
   await keyboard.press('1')
-  await eventually(
-    'node 1 leads',
-    async () => (await store.members.transferLeadership(1).catch(() => 0)) === 1,
-  )
-  await row(/^1upcontrollerleader/).waitFor()
+  // On a busy machine, node 1 can lose the leadership again before the page shows it.
+  await eventually('the page shows that node 1 leads', async () => {
+    await store.members.transferLeadership(1)
+    return row(/^1upcontrollerleader/).isVisible()
+  })
   await cluster.killProcess()
   await page.getByText('Controller 1 is unreachable.').waitFor()
   await shows('killed-controller', /^1unreachable/, /^[23]up.*leader/)
