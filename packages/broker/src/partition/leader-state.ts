@@ -46,6 +46,8 @@ interface Follower {
   cleanOffset: Offset
   /** The last time at which it is known to have had all of the leader's records. */
   caughtUpMs: number
+  /** `caughtUpMs` does not count until it is renewed. See {@link forgetPace}. */
+  mustCatchUp: boolean
   fetchedMs: number
   leaderEndAtFetch: Offset
   /** It has reported that it cannot store more, or that it may have lost what it has fetched. */
@@ -151,6 +153,7 @@ export class LeaderState {
         endOffset: -1,
         cleanOffset: 0,
         caughtUpMs: partition.isr.includes(brokerId) ? nowMs : -Infinity,
+        mustCatchUp: false,
         fetchedMs: -Infinity,
         leaderEndAtFetch: Infinity,
         isUnfit: false,
@@ -164,7 +167,7 @@ export class LeaderState {
   appended(endOffset: Offset, nowMs: number): void {
     assertInvariant(endOffset >= this.#endOffset, 'a leader never truncates its log')
     for (const follower of this.#followers.values())
-      if (follower.endOffset === this.#endOffset) follower.caughtUpMs = nowMs
+      if (follower.endOffset === this.#endOffset) caughtUp(follower, nowMs)
     this.#endOffset = endOffset
   }
 
@@ -173,10 +176,9 @@ export class LeaderState {
     const follower = this.#followers.get(brokerId)!
     const startsOver = brokerEpoch !== follower.brokerEpoch || fetchOffset < follower.endOffset
     if (startsOver && !this.#partition.isr.includes(brokerId)) forgetPace(follower)
-    if (fetchOffset >= this.#endOffset) follower.caughtUpMs = nowMs
+    if (fetchOffset >= this.#endOffset) caughtUp(follower, nowMs)
     // Under constant load a healthy follower is always one response behind.
-    else if (fetchOffset >= follower.leaderEndAtFetch)
-      follower.caughtUpMs = Math.max(follower.caughtUpMs, follower.fetchedMs)
+    else if (fetchOffset >= follower.leaderEndAtFetch) caughtUp(follower, follower.fetchedMs)
     follower.brokerEpoch = brokerEpoch
     follower.startOffset = logStartOffset
     follower.endOffset = fetchOffset
@@ -193,9 +195,11 @@ export class LeaderState {
   /** Advances the high watermark, and returns an ISR change if a new one must be sent. */
   decide(facts: LeaderFacts): IsrChange | undefined {
     if (this.#partition.isr.length <= this.#followers.size) this.#forgetPaceOfAway(facts)
+    const isUnderMinIsr = this.isUnderMinIsr(facts.minInsyncReplicas)
+    if (isUnderMinIsr) this.#restorePaceOfComplete(facts)
     const proposal = this.#proposal === undefined ? (this.#proposal = this.#propose(facts)) : undefined
     // Eligible leader replicas have every committed record only because nothing is committed without them (KIP-966).
-    if (this.isUnderMinIsr(facts.minInsyncReplicas)) return proposal
+    if (isUnderMinIsr) return proposal
     let replicated = this.#endOffset
     for (const [brokerId, follower] of this.#followers)
       if (this.#isAwaited(brokerId, follower, facts)) replicated = Math.min(replicated, follower.endOffset)
@@ -209,6 +213,12 @@ export class LeaderState {
       if (!this.#partition.isr.includes(brokerId) && isAway?.(brokerId) === true) forgetPace(follower)
   }
 
+  /** Producers with acks=all fail until a follower rejoins, so they must not wait for a throttled copy of uncommitted records. */
+  #restorePaceOfComplete(facts: LeaderFacts): void {
+    for (const [brokerId, follower] of this.#followers)
+      if (this.#mayJoin(brokerId, follower, facts)) follower.mustCatchUp = false
+  }
+
   /** The controller may have added a proposed member already, and may not have removed a member yet. */
   #isAwaited(brokerId: number, follower: Follower, facts: LeaderFacts): boolean {
     if (this.#partition.isr.includes(brokerId)) return true
@@ -217,8 +227,11 @@ export class LeaderState {
     return this.#isKeepingUp(follower, facts) && facts.isEligible(brokerId, follower.brokerEpoch)
   }
 
-  #isKeepingUp({ endOffset, caughtUpMs, isUnfit }: Follower, { nowMs, maxLagMs }: LeaderFacts): boolean {
-    return !isUnfit && (endOffset === this.#endOffset || nowMs - caughtUpMs <= maxLagMs)
+  #isKeepingUp(
+    { endOffset, caughtUpMs, mustCatchUp, isUnfit }: Follower,
+    { nowMs, maxLagMs }: LeaderFacts,
+  ): boolean {
+    return !isUnfit && (endOffset === this.#endOffset || (!mustCatchUp && nowMs - caughtUpMs <= maxLagMs))
   }
 
   #belongsInIsr(brokerId: number, facts: LeaderFacts): boolean {
@@ -226,6 +239,10 @@ export class LeaderState {
     if (follower === undefined) return true
     if (!this.#isKeepingUp(follower, facts)) return false
     if (this.#partition.isr.includes(brokerId)) return facts.isAway?.(brokerId) !== true
+    return this.#mayJoin(brokerId, follower, facts)
+  }
+
+  #mayJoin(brokerId: number, follower: Follower, facts: LeaderFacts): boolean {
     // A new leader's high watermark can be below what its predecessor committed.
     const committed = Math.max(this.#highWatermark, this.epochStartOffset)
     return follower.endOffset >= committed && facts.isEligible(brokerId, follower.brokerEpoch)
@@ -245,11 +262,16 @@ export class LeaderState {
   }
 }
 
+function caughtUp(follower: Follower, atMs: number): void {
+  follower.caughtUpMs = Math.max(follower.caughtUpMs, atMs)
+  follower.mustCatchUp = false
+}
+
 /**
  * A follower that has left the ISR, restarted or lost records must catch up before it counts as keeping up again. Otherwise the high
  * watermark would wait for its whole backlog, and no throttle would apply to that.
  */
 function forgetPace(follower: Follower): void {
-  follower.caughtUpMs = -Infinity
+  follower.mustCatchUp = true
   follower.leaderEndAtFetch = Infinity
 }

@@ -88,3 +88,22 @@ t.test('a follower that was fenced without a restart does not escape the throttl
   const seconds = await copySeconds(cluster.clock.now())
   t.ok(seconds > 8 && seconds < 13, `the copy takes ${seconds} s`)
 })
+
+t.test(
+  'a restarted follower that the minimum ISR needs rejoins before it copies uncommitted records',
+  async (t) => {
+    const configs = { 'leader.replication.throttled.replicas': '*', 'min.insync.replicas': '2' }
+    const cluster = await RecordCluster.create(t, [11, 12], configs, { replicaLagTimeMaxMs: 30_000 })
+    const rates = [set('leader.replication.throttled.rate', '1000000')]
+    const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs: rates }]
+    await cluster.clock.settle(cluster.execute.incrementalAlterConfigs({ resources }))
+    ok(await cluster.append(['committed']))
+    await cluster.stop(12)
+    await cluster.untilIsr(11)
+    for (let batch = 0; batch < 100; batch++)
+      ok(await cluster.append(batchOf([record.repeat(100)]), { acks: 1 }))
+    await cluster.startBroker(12)
+    await cluster.clock.advance(1_000)
+    t.equal((await cluster.append(['later'])).error, undefined)
+  },
+)

@@ -54,7 +54,7 @@ export const recordBugs: readonly PlantedBug[] = [
     },
     {
       file: leaderState,
-      find: 'follower.caughtUpMs = -Infinity',
+      find: 'follower.mustCatchUp = true',
       replace: 'follower.caughtUpMs = Infinity',
     },
   ),
