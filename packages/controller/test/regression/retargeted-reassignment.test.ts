@@ -22,7 +22,7 @@ for (const [what, first, isr] of [
     const { cluster, lists } = moving([1, 2, 3], first, 2)
     cluster.sync('a', 0, isr)
     cluster.reassign('a', 0, [1, 2, 5])
-    t.same(lists(), ['1,2,3,5', '5', '3'])
+    t.same(lists(), what === 'is in sync' ? ['1,2,3,4,5', '5', '3,4'] : ['1,2,3,5', '5', '3'])
     cluster.reassign('a', 0, null)
     t.same(lists(), ['1,2,3', '', ''])
     t.same(cluster.partition('a').isr, [1, 2, 3])

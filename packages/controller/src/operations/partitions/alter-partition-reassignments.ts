@@ -86,6 +86,6 @@ function reassign(
       'INVALID_REPLICATION_FACTOR',
       `the replication factor is ${count}, and allowReplicationFactorChange is false`,
     )
-  changePartition(tx, before, towards(replicas, before, rules), rules)
+  changePartition(tx, before, towards(replicas, before), rules)
   return undefined
 }

@@ -5,16 +5,12 @@ import { replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 
 /** Starts a reassignment. The partition has both the old and the new replicas until the new ones have caught up. */
-export function towards(
-  replicas: readonly number[],
-  before: Partition,
-  rules: PartitionRules,
-): PartitionTarget {
+export function towards(replicas: readonly number[], before: Partition): PartitionTarget {
   const added = addedReplicas(before)
   const leaving = before.replicas.filter((id) => !replicas.includes(id)).toSorted((a, b) => a - b)
   const originals = leaving.filter((id) => !added.includes(id))
   const abandoned = leaving.filter((id) => added.includes(id))
-  const kept = stillNeeded(abandoned, before, rules)
+  const kept = stillNeeded(abandoned, before)
   const stays = (id: number): boolean => !abandoned.includes(id) || kept.includes(id)
   // Replicas that an earlier reassignment was still adding must also catch up.
   const isNew = (id: number): boolean => !before.replicas.includes(id) || added.includes(id)
@@ -28,15 +24,9 @@ export function towards(
   }
 }
 
-/** The abandoned replicas that cannot be dropped at once. Without a leader, even an unfinished copy may be the best that is left. */
-function stillNeeded(
-  abandoned: readonly number[],
-  before: Partition,
-  rules: PartitionRules,
-): readonly number[] {
+/** The abandoned replicas that stay until the move ends: the complete copies. Without a leader, even an unfinished copy may be the best that is left. */
+function stillNeeded(abandoned: readonly number[], before: Partition): readonly number[] {
   if (before.leader === -1) return abandoned
-  const others = ableToLead(before, rules).filter((id) => !abandoned.includes(id))
-  if (others.length >= rules.minInsyncReplicas) return []
   return abandoned.filter((id) => completeReplicas(before).includes(id))
 }
 
