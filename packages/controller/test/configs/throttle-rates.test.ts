@@ -28,12 +28,20 @@ t.test('every config that has an effect has a definition, and is not a secret', 
 for (const name of ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']) {
   t.test(`${name} is validated and shown`, async (t) => {
     const cluster = new TestCluster()
-    for (const value of ['10MB', '5e7', '-2', '1.5', ''])
+    for (const value of ['10MB', '5e7', '1.5', 'fast', 'NaN'])
       t.equal(alter(cluster, { [name]: value }), 'INVALID_CONFIG', value)
     for (const value of ['-1', '0', '5000000']) {
       t.equal(alter(cluster, { [name]: value }), undefined)
       t.match(describeConfigs(cluster.image, broker, [name]), [{ value, isSensitive: false, type: 'LONG' }])
       t.equal(explainConfig(broker, name, value).warning, undefined)
+    }
+  })
+
+  t.test(`${name} accepts other ways to ask for no limit, with a warning`, async (t) => {
+    const cluster = new TestCluster()
+    for (const value of ['', 'none', 'Infinity', '-2', String(2 ** 63)]) {
+      t.equal(alter(cluster, { [name]: value }), undefined, value)
+      t.match(explainConfig(broker, name, value).warning, /no effect/)
     }
   })
 

@@ -20,6 +20,8 @@ const followed = [...topicConfigs.values()].flatMap((definition): [string, Confi
 const throttledRate: ConfigDefinition = {
   ...whole('LONG', null, -1),
   values: '0 or more, or -1 for no limit',
+  // These also ask for no limit, and got it from release 0.8. A value such as 10MB asks for a limit.
+  tolerates: (value) => /^(?:-?\d+|infinity|none|null|off|unlimited|)$/i.test(value.trim()),
 }
 
 /** Kafka 4.1's dynamic broker configs, and those that controllers read. */

@@ -61,9 +61,9 @@ export function configsFault(
     return failure(code, `unknown config ${unknown}`)
   }
   // Most new topics have none.
-  for (const [name, { check }] of configs.size === 0 ? [] : definitions) {
+  for (const [name, { check, tolerates }] of configs.size === 0 ? [] : definitions) {
     const value = configs.get(name)
-    const wrong = value === undefined ? undefined : check(value)
+    const wrong = value === undefined || tolerates?.(value) ? undefined : check(value)
     // An earlier release may have stored a value without a check, which must not block other changes.
     if (wrong === undefined || value === tx.configs.get([resourceType, resourceName, name])?.value) continue
     // As in Kafka, an out-of-range metrics interval is an invalid request, and a non-numeric one an invalid config.

@@ -19,6 +19,8 @@ export interface ConfigDefinition {
   readonly values: string
   /** Returns why a value is invalid; nothing for a valid one. */
   readonly check: (value: string) => string | undefined
+  /** Whether an invalid value is stored nevertheless, with a warning, because an earlier release gave it a meaning. @internal */
+  readonly tolerates?: (value: string) => boolean
   /** The broker configs that a topic config inherits, highest precedence first, each with its unit factor. */
   readonly synonyms: readonly (readonly [name: string, factor: number])[]
 }
