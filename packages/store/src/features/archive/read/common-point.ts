@@ -1,9 +1,10 @@
 import { type BatchPoint, holds, lastSharedOffset, type Spans } from '../../../protocol/ancestry.ts'
-import type { Point } from '../format/documents.ts'
+import type { Manifest, Point } from '../format/documents.ts'
 import type { ChunkName } from '../format/names.ts'
 import { type ArchiveObjects, ifUnusable } from '../objects.ts'
 import { evidenceIn, lookAheadNames } from './fork-detector.ts'
 import { chunksFrom } from './lineages.ts'
+import { maxReads } from './read-ahead.ts'
 
 /** A log, as far as its spans describe it. */
 export interface KnownLog {
@@ -36,10 +37,7 @@ export async function commonPoint(
     limit = Math.min(limit, offset)
     otherMs = Math.min(otherMs, timeMs)
   }
-  for (const { name } of await objects.bases(id)) {
-    const manifest = await objects.manifest(name).catch(ifUnusable(() => undefined))
-    if (manifest === undefined) continue
-    const { point, spans } = manifest
+  for await (const { point, spans } of manifestsOf(objects, id)) {
     bases.push(point)
     if (!isOther(point)) continue
     const shared = lastSharedOffset(log.spans, spans?.list)
@@ -67,6 +65,16 @@ export async function commonPoint(
     if (base.offset <= limit) return { limit, point: await lastUpTo(objects, route, limit, base), otherMs }
   }
   return { limit, point: undefined, otherMs }
+}
+
+/** All readable manifests, oldest first. None can be skipped, because the name of a base does not say which log has written it. */
+async function* manifestsOf(objects: ArchiveObjects, id: string): AsyncGenerator<Manifest, void, undefined> {
+  for (const left = await objects.bases(id); left.length > 0;) {
+    const reads = left
+      .splice(0, maxReads)
+      .map(({ name }) => objects.manifest(name).catch(ifUnusable(() => undefined)))
+    yield* (await Promise.all(reads)).filter((manifest) => manifest !== undefined)
+  }
 }
 
 /** The last batch with records in `route` that ends at `limit` or before, or else the base. */
