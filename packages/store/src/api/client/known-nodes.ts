@@ -60,12 +60,15 @@ export class KnownNodes {
   #isRefreshing = false
   /** A leader that a peer has named before the new quorum had an id. It tells the id in that peer's place. */
   #firstLeader: Address | undefined
-  /** The peers that have responded as voters since the list of voters last changed. They may be aliases. */
-  readonly #votingPeers = new Set<Address>()
+  /** The peers that no list of voters has had: aliases, observers, or voters that were retired before the client started. */
+  readonly #neverListed: Set<Address>
+  /** One of those has responded, so the list of voters says nothing about them. */
+  #hasOtherPeers = false
 
   constructor(options: KnownNodesOptions) {
     this.#options = options
     this.places = [...options.peers]
+    this.#neverListed = new Set(options.peers)
     this.lost = new LostPeers({
       ...options,
       storeId: () => this.store.id,
@@ -93,10 +96,14 @@ export class KnownNodes {
     this.#addresses.on(address, 'outdated')
   }
 
-  /** Whether nothing shows that the node is one of the latest voters. */
+  /** Whether the latest list of voters lacks a node that it should have. */
   readonly isUnlisted = (address: Address): boolean => {
     const { voters } = this.store
-    return voters.length > 0 && !voters.includes(address) && !this.#votingPeers.has(address)
+    return (
+      voters.length > 0 &&
+      !voters.includes(address) &&
+      !(this.#hasOtherPeers && this.#neverListed.has(address))
+    )
   }
 
   /** Sends a message, and learns the voters from the node that responds. @throws what `NodeConnections.ask` throws */
@@ -207,7 +214,7 @@ export class KnownNodes {
     const isOwn = storeId === undefined || storeId === this.store.id
     if (isOwn && storeId !== undefined && leader?.voters !== undefined) {
       this.#learn(leader.voters)
-      if (isPeer && located.isObserver === false) this.#votingPeers.add(address)
+      this.#hasOtherPeers ||= this.#neverListed.has(address)
     }
     const pauseMs = leader && !leader.voters ? unlistedRefreshMs : refreshMs
     // A client that became idle without the id would later accept any store at that address.
@@ -278,7 +285,7 @@ export class KnownNodes {
   /** Earlier voters stay within the limit, because the node that responded may lag. */
   #learn(voters: readonly Address[]): void {
     const { peers, connections } = this.#options
-    if (String(voters.toSorted()) !== String(this.store.voters.toSorted())) this.#votingPeers.clear()
+    for (const address of voters) this.#neverListed.delete(address)
     this.store.voters = voters
     const known = new Set([...voters, ...this.places.splice(peers.length)])
     const learned = [...known].filter((address) => !peers.includes(address))

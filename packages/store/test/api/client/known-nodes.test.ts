@@ -68,12 +68,18 @@ for (const peer of ['n1', 'n2'])
     t.same(nodes.places.toSorted(), leader.voters)
   })
 
-t.test('a peer is an alias of a voter from its response until the voters change', async (t) => {
-  const node = { storeId: 'first' }
-  const nodes = nodesOf(['alias', 'other'], node)
-  for (const address of ['alias', 'n1']) await nodes.leaderAt(address)
-  t.same(nodes.places.filter(nodes.isUnlisted), ['other'])
-  Object.assign(node, { isObserver: true, leader: { ...leader, voters: ['n2', 'n3'] } })
-  await nodes.leaderAt('other')
-  t.same(nodes.places.filter(nodes.isUnlisted), ['alias', 'other', 'n1'])
-})
+for (const isObserver of [false, true])
+  t.test(
+    `once ${isObserver ? 'an observer' : 'an alias'} responds, only former voters count as unlisted`,
+    async (t) => {
+      const node = { storeId: 'first', isObserver }
+      const nodes = nodesOf(['one', 'other', 'n1'], node)
+      await nodes.leaderAt('n1')
+      t.same(nodes.places.filter(nodes.isUnlisted), ['one', 'other'])
+      await nodes.leaderAt('one')
+      t.same(nodes.places.filter(nodes.isUnlisted), [])
+      Object.assign(node, { leader: { ...leader, voters: ['n2'] } })
+      await nodes.leaderAt('n2')
+      t.same(nodes.places.filter(nodes.isUnlisted), ['n1', 'n3'])
+    },
+  )
