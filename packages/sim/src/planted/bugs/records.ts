@@ -37,7 +37,7 @@ export const recordBugs: readonly PlantedBug[] = [
   }),
   bug('commits below min.insync.replicas', {
     file: leaderState,
-    find: 'if (this.isUnderMinIsr(facts.minInsyncReplicas)) return proposal',
+    find: 'if (isUnderMinIsr) return proposal',
     replace: '',
   }),
   bug('assumes an ISR shrink before it is committed', {
