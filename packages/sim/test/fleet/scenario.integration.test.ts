@@ -2,7 +2,7 @@ import t from 'tap'
 import { runFleet } from '../../src/fleet/scenario.ts'
 import { addReach, noReach } from '../../src/reach.ts'
 
-const reports = [await runFleet(58), await runFleet(60), await runFleet(61)]
+const reports = [await runFleet(58), await runFleet(63), await runFleet(61)]
 
 t.test('a fleet and its readers keep their rules through faults, restores and a failover', async (t) => {
   const reach = noReach()
