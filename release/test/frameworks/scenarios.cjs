@@ -18,12 +18,17 @@ module.exports = ({ test, expect, afterEach, timers, load, entryPoints }) => {
     while (cleanups.length > 0) await cleanups.pop()()
   })
 
-  async function producerOf({ bootstrapServers: brokers }) {
+  // A kafkajs connection sets a timer every millisecond. If one stayed open, advancing the fake timers by a minute
+  // would block the event loop for seconds, and the brokers would fence themselves.
+  async function sendTo({ bootstrapServers: brokers }) {
     const { Kafka, logLevel } = await load('kafkajs')
     const producer = new Kafka({ brokers, logLevel: logLevel.NOTHING, retry: { retries: 20 } }).producer()
     await producer.connect()
-    cleanups.push(() => producer.disconnect())
-    return async () => (await producer.send({ topic: 'orders', messages: [{ value: 'a' }] }))[0].baseOffset
+    try {
+      return (await producer.send({ topic: 'orders', messages: [{ value: 'a' }] }))[0].baseOffset
+    } finally {
+      await producer.disconnect()
+    }
   }
 
   async function counters() {
@@ -50,17 +55,17 @@ module.exports = ({ test, expect, afterEach, timers, load, entryPoints }) => {
   test('a cluster outlives a period of fake timers, and does not see them advance', async () => {
     const { startKafka } = await load('quorate/server/kafka')
     const kafka = closed(await startKafka({ brokers: 3, topics: ['orders'] }))
-    const send = await producerOf(kafka)
-    expect(await send()).toBe('0')
+    expect(await sendTo(kafka)).toBe('0')
     const { offset } = kafka.store
     timers.useFakeTimers()
     await realSleep(1_200)
+    expect(timers.getTimerCount()).toBe(0)
     timers.advanceTimersByTime(60_000)
-    expect(await send()).toBe('1')
+    expect(await sendTo(kafka)).toBe('1')
     expect(kafka.store.offset).toBe(offset)
     timers.useRealTimers()
     await kafka.stop(kafka.leaderOf('orders'))
-    expect(await send()).toBe('2')
+    expect(await sendTo(kafka)).toBe('2')
   })
 
   test('a cluster reopens its directory, and a failed start leaves nothing behind', async () => {
@@ -68,7 +73,7 @@ module.exports = ({ test, expect, afterEach, timers, load, entryPoints }) => {
     const directory = temporary()
     await (await startKafka({ directory, topics: ['orders'] })).close()
     const kafka = closed(await startKafka({ directory }))
-    expect(await (await producerOf(kafka))()).toBe('0')
+    expect(await sendTo(kafka)).toBe('0')
     const before = readdirSync(tmpdir())
     const port = Number(kafka.bootstrapServers[0].split(':')[1])
     await expect(startKafka({ port })).rejects.toMatchObject({ code: 'TRANSPORT_ADDRESS_IN_USE' })
