@@ -87,7 +87,6 @@ export async function securedCluster(root: string, layout: Layout) {
       path: directory,
       controllers: Object.fromEntries(voters.map((voter) => [voter.id, voter.address])),
       authorizer: { superUsers },
-      raft: { electionTimeoutMs: 300 },
     })
     parts.add({ close: () => node.close({ controlled: false }) })
     nodes.set(id, node)
