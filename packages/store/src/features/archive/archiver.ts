@@ -287,7 +287,7 @@ export class Archiver implements NodeArchiver {
       await chunks.look()
       this.#lookedAtMs = clock.now()
     }
-    if (await this.#leavesFork(lineage, chunks)) return
+    if ((await this.#leavesFork(lineage, chunks)) || this.#hasEnded(lineage)) return
     if (!chunks.continuesHead()) chunks.beginRun()
     if (this.#leads) chunks.endRunIfReplayDiffers()
     const hadBoundary = backlog.boundary !== undefined
@@ -302,6 +302,11 @@ export class Archiver implements NodeArchiver {
     // lineage again to get such a point.
     if (!hadBoundary && backlog.boundary === undefined) await this.#recordLineage(lineage.id, lineage)
     if (!this.#closing.signal.aborted) await upkeep.claimIfDue()
+  }
+
+  /** A recovery or a rollback can move the offset ahead while a step waits. The later batches belong to the next lineage. */
+  #hasEnded({ restoredAt }: Lineage): boolean {
+    return restoredAt !== this.#ports!.node.restoredAt
   }
 
   /** Begins a new lineage if another log has written to this one. @returns whether it has */
@@ -319,6 +324,7 @@ export class Archiver implements NodeArchiver {
       }
       chunks.stranger = undefined
     }
+    if (this.#hasEnded(lineage)) return false
     if (chunks.rivals === undefined) return false
     const fork = await describeFork(ports, chunks)
     // The other log may be idle, and then reads only the head.
