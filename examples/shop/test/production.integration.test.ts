@@ -353,7 +353,7 @@ t.test(
       wipe(all)
       await prometheus.fires('StoreNotScraped')
       // The recovery has started a second lineage.
-      const [lineage] = (await run('quorate store archive')).trim().split('\n').at(-1)!.split(' ')
+      const lineage = (await run('quorate store archive')).match(/^[0-9a-f]{12}(?! has a gap)/gm)!.at(-1)
       await run('quorate store restore --archive', {
         '2026-12-28T09:55:00Z': `${goodTime} --lineage=${lineage}`,
         'shop-1.shop-nodes:7001': cluster.addressOf(1, 'quorum'),

@@ -47,6 +47,8 @@ async function partsOn(disk: NonNullable<ReturnType<typeof memoryDisk>>, stack: 
   const options = {
     path: `${disk.folder}/store`,
     history: 'permanent',
+    // The search of an erasure may take half of this, and is slow on a busy machine.
+    commandTimeoutMs: 60_000,
     logger: { ...silentLogger, error: (_: unknown, message: string) => void errors.push(message) },
     metrics,
   } as const
