@@ -2,15 +2,15 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
+import { startVirtualTime } from '@quorate/testkit/virtual-time'
 import type { Case, Run } from './costs.ts'
-import { replaceDisk } from './machine/disk.ts'
-import { inVirtualTime, replaceTimers } from './machine/event-loop.ts'
+import { useFastDisk } from './fast-disk.ts'
 import type { World } from './world.ts'
 
 const scratch = process.argv[2]!
 const cases: Case[] = JSON.parse(readFileSync(join(scratch, 'cases.json'), 'utf8'))
-replaceTimers()
-await replaceDisk()
+await useFastDisk()
+const loop = await startVirtualTime({ eventMs: 0, startMs: Date.UTC(2026, 0) })
 
 async function runProgram({ program, setting }: Case): Promise<Run> {
   const directory = mkdtempSync(join(scratch, 'run-'))
@@ -23,7 +23,7 @@ async function runProgram({ program, setting }: Case): Promise<Run> {
     // An earlier release may lack what a program imports.
     const { run }: { run: (world: World) => Promise<void> } = await import(`./programs/${program}.ts`)
     const { World } = await import('./world.ts')
-    await inVirtualTime(async () => {
+    await loop.runFromZero({ maxMs: 3_600_000, maxEvents: 2_000_000 }, async () => {
       world = new World(setting, directory)
       await run(world).catch(fail)
       await world.closeAll()

@@ -2,7 +2,7 @@
  * `pnpm check:previous --costs [--release COMMIT] [--seed N] [--settings N] [--jobs N] [--verbose] [PROGRAM...]`: runs the programs of
  * the table of costs on a release and on this checkout. The program `memory` compares what rows keep in memory.
  */
-import { cpSync, readFileSync } from 'node:fs'
+import { cpSync, readFileSync, symlinkSync, unlinkSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -73,6 +73,10 @@ function installPrograms(): string {
   cpSync(join(head, 'test/costs'), join(root, 'costs'), { recursive: true })
   cpSync(join(head, 'test/package.json'), join(root, 'costs/package.json'))
   linkDependencies(root, head)
+  // Both sides run on today's event loop.
+  const testkit = join(root, 'costs/node_modules/@quorate/testkit')
+  unlinkSync(testkit)
+  symlinkSync(join(head, 'testkit'), testkit)
   return join(root, 'costs')
 }
 
