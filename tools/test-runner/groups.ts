@@ -6,6 +6,11 @@ export function needsOwnProcess(source: string): boolean {
   return /^\/\/ Own process: \S/m.test(source) || source.includes('.mockImport')
 }
 
+/** Whether a test file declares that it runs in virtual time. */
+export function usesVirtualTime(source: string): boolean {
+  return /^\/\/ Virtual time\.$/m.test(source)
+}
+
 /** Long files have smaller groups, so that the run does not end with a single busy core. */
 const maxGroupSizeOf = (file: string): number => (isIntegration(file) ? 5 : isSlow(file) ? 10 : 30)
 
@@ -21,11 +26,14 @@ const rankOf = (file: string): number =>
 export function groupsOf(
   files: readonly string[],
   jobs: number,
-  isAlone: (file: string) => boolean,
+  sourceOf: (file: string) => string,
 ): string[][] {
-  const kinds = Map.groupBy(files, (file) =>
-    isAlone(file) ? file : `${packageOf(file)} ${maxGroupSizeOf(file)}`,
-  )
+  const kinds = Map.groupBy(files, (file) => {
+    const source = sourceOf(file)
+    return needsOwnProcess(source)
+      ? file
+      : `${packageOf(file)} ${maxGroupSizeOf(file)} ${usesVirtualTime(source)}`
+  })
   const groups = [...kinds.values()].flatMap((kind) => {
     const maxSize = Math.min(maxGroupSizeOf(kind[0]!), Math.max(1, Math.floor(files.length / jobs)))
     const count = Math.ceil(kind.length / maxSize)

@@ -3,7 +3,7 @@
  *
  * tap's own runner starts a process for each file and adds module loaders to it, which cost more than most of these files take to run.
  */
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { bundleSources } from '../bundle-sources.ts'
@@ -11,16 +11,19 @@ import { readArguments, refuse } from './arguments.ts'
 import { entryPoints, programsDirectory } from './bundled-programs.ts'
 import { cacheDirectory } from './bundles.ts'
 import { fillCache } from './fill-cache.ts'
-import { groupsOf, needsOwnProcess } from './groups.ts'
+import { groupsOf } from './groups.ts'
 import { type FileResult, lineOf } from './report.ts'
 import { preloadOption, runFile, runShared } from './run-file.ts'
 import { schedule } from './schedule.ts'
 import { isIntegration, isOfProgram, select } from './select.ts'
+import { removeTestDirectories } from './test-directories.ts'
 
 const cwd = join(import.meta.dirname, '..', '..')
 const { suite, paths, jobs: fixedJobs, isReversed } = readArguments()
 const { files, omitted, problems } = select(cwd, suite, paths)
 if (problems.length > 0) refuse(problems.join('\n'))
+
+removeTestDirectories(cwd)
 
 const stop = new AbortController()
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop.abort())
@@ -60,7 +63,7 @@ async function run(group: readonly string[]): Promise<void> {
 }
 
 const jobs = fixedJobs ?? availableParallelism()
-const groups = groupsOf(files, jobs, (file) => needsOwnProcess(readFileSync(join(cwd, file), 'utf8')))
+const groups = groupsOf(files, jobs, (file) => readFileSync(join(cwd, file), 'utf8'))
 const tasks = groups.map((group) => () => run(group))
 // For a few files, filling the cache costs more than it saves.
 const filling = files.length > 20 ? [() => fillCache(files, { cwd, env, signal: stop.signal })] : []
@@ -68,7 +71,7 @@ const filling = files.length > 20 ? [() => fillCache(files, { cwd, env, signal: 
 await schedule([...filling, ...tasks], { jobs, maxJobs: fixedJobs ?? 2 * jobs })
 if (failedFiles.length > 0)
   console.log(`\nFailed files:\n${failedFiles.map((file) => `  ${file}`).join('\n')}`)
-else rmSync(join(cwd, '.tap', 'fixtures'), { recursive: true, force: true })
+else removeTestDirectories(cwd)
 if (notRun.size > 0) console.log(`\nInterrupted: ${notRun.size} of ${files.length} files did not run.`)
 if (omitted > 0) console.log(`\nFiles of the other suite that did not run: ${omitted}. --all includes them.`)
 const skipped = totals.skipped === 0 ? '' : `, ${totals.skipped} skipped`

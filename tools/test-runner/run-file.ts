@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
 import { buildBundles } from './build-bundles.ts'
+import { usesVirtualTime } from './groups.ts'
 import { killTree } from './kill-tree.ts'
 import { endOfFile, type FileResult, resultOf } from './report.ts'
 
@@ -35,18 +36,25 @@ const mockLoader = new URL('dist/esm/import.mjs', pathToFileURL(mockManifest)).h
 const preload = import.meta.resolve('./preload.ts')
 export const preloadOption = `--import=${preload}`
 const ownProcess = import.meta.resolve('./own-process.ts')
+const virtualTime = import.meta.resolve('./virtual-time.ts')
 const sharedProcess = join(import.meta.dirname, 'shared-process.ts')
 let built: Promise<void> | undefined
 
+/** The options of Node.js that prepare a process for `file`. */
+function importsOf(file: string, { cwd }: RunOptions): string[] {
+  const source = readFileSync(resolve(cwd, file), 'utf8')
+  const loader = source.includes('.mockImport') ? `--import=${mockLoader}` : preloadOption
+  return usesVirtualTime(source) ? [loader, `--import=${virtualTime}`] : [loader]
+}
+
 /** Runs a tap test file as a plain Node.js process, and kills every process that it leaves behind. */
 export async function runFile(file: string, options: RunOptions): Promise<FileResult> {
-  const needsMocks = readFileSync(resolve(options.cwd, file), 'utf8').includes('.mockImport')
-  const args = [needsMocks ? `--import=${mockLoader}` : preloadOption, `--import=${ownProcess}`, file]
+  const args = [...importsOf(file, options), `--import=${ownProcess}`, file]
   const { output, seconds, status } = await runProcess(args, options)
   return resultOf(file, output, seconds, status === 'exit code 0' ? undefined : status)
 }
 
-/** Runs test files in one process, and reports each when it ends. After a failure, the remaining files get a new process. */
+/** Runs test files in one process, on the first one's clock, and reports each when it ends. After a failure, the remaining files get a new process. */
 export async function runShared(
   files: readonly string[],
   options: RunOptions,
@@ -58,7 +66,7 @@ export async function runShared(
     onResult(file, resultOf(file, output, seconds, fault))
   }
   while (left.length > 0 && !options.signal.aborted) {
-    const args = [preloadOption, sharedProcess, ...left]
+    const args = [...importsOf(left[0]!, options), sharedProcess, ...left]
     const { output, seconds, status } = await runProcess(args, options, report)
     if (left.length > 0) report(output, seconds, status)
     else if (status !== 'exit code 0') {

@@ -6,13 +6,14 @@
  */
 import { once } from 'node:events'
 import { registerHooks } from 'node:module'
-import { basename, dirname, resolve } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import root, { Test } from 'tap'
 import { cpuSeconds } from './cpu-time.ts'
 import { setCurrentTest } from './current-test.ts'
 import { endOfFile } from './report.ts'
+import { seedRandom } from './seed-random.ts'
+import { testDirectoryOf } from './test-directories.ts'
 
 const files = process.argv.splice(2)
 const timeoutMs = root.options.timeout!
@@ -46,8 +47,7 @@ for (const file of files) {
   const options: Test['options'] = {
     name: file,
     timeout: timeoutMs,
-    // The name that tap chooses in the file's own process.
-    testdir: resolve('.tap/fixtures', `${dirname(file)} ${basename(file)}`.replaceAll(/[^\w.-]+/g, '-')),
+    testdir: testDirectoryOf(process.cwd(), process.ppid, file),
     cb: () => import(pathToFileURL(file).href),
   }
   const test = new Test(options)
@@ -60,6 +60,7 @@ for (const file of files) {
       fail(`still open after the last test: ${process.getActiveResourcesInfo().join(', ')}`)
     linger = setTimeout(leaked, lingerMs).unref()
   })
+  seedRandom(file)
   setCurrentTest(test)
   test.runMain(() => undefined)
   await once(process, 'beforeExit')

@@ -32,6 +32,25 @@ t.test('files share a process, and each has its own counts, also from a support 
 })
 
 const inTest = (body: string) => `t.test('a', async (t) => { t.ok(1); ${body} })`
+
+t.test('in virtual time, a file has its own random numbers, and a leak or a hang still fails', async (t) => {
+  const virtual = (body: string) => `// Virtual time.\n${inTest(body)}`
+  const draw = virtual('t.fail(`drew ${Math.random()}`)')
+  const results = await run(t, {
+    'before.test.ts': virtual('await new Promise((resolve) => setTimeout(resolve, 100_000 + Math.random()))'),
+    'draw.test.ts': draw,
+    'leak.test.ts': virtual(`(await import('node:net')).createServer().listen(0, '127.0.0.1')`),
+    'hang.test.ts': virtual('await new Promise(() => setInterval(() => {}, 1_000))'),
+  })
+  t.match(results, {
+    'before.test.ts': { passed: 1, failed: 0 },
+    'leak.test.ts': { details: /TCPServerWrap/ },
+    'hang.test.ts': { details: /timeout/ },
+  })
+  const [drawn] = /drew [\d.]+/.exec(results['draw.test.ts']!.details)!
+  t.match(await run(t, { 'draw.test.ts': draw }), { 'draw.test.ts': { details: drawn } })
+})
+
 const faults: Record<string, [source: string, details: RegExp, timeoutSeconds?: number]> = {
   'a failed assertion': [inTest(`t.equal(1, 2, 'wrong')`), /not ok 2 - wrong/],
   'an unhandled rejection': [inTest(`void Promise.reject(new Error('lost'))`), /Error: lost/],

@@ -34,13 +34,23 @@ t.test('each path that selects nothing is a problem', async (t) => {
 t.test('every file is in one group, with files of its own package and kind', async (t) => {
   const many = Array.from({ length: 70 }, (_, index) => `packages/a/test/${index}.test.ts`)
   const others = [two, 'packages/b/test/x.test.ts']
-  const groups = groupsOf([...many, ...others], 2, (file) => file === many[0])
+  const groups = groupsOf([...many, ...others], 2, (file) =>
+    file === many[0] ? '// Own process: heap.' : '',
+  )
   t.same(groups.flat().toSorted(), [...many, ...others].toSorted())
   t.same(
     groups.map(({ length }) => length),
     [23, 23, 23, 1, 1, 1],
   )
-  t.equal(groupsOf(many.slice(0, 4), 2, () => false).length, 2, 'a few files still use every core')
+  t.equal(groupsOf(many.slice(0, 4), 2, () => '').length, 2, 'a few files still use every core')
+})
+
+t.test('files in virtual time share no process with others', async (t) => {
+  const [a, b, c] = ['test/a.test.ts', 'test/b.test.ts', 'test/c.test.ts'] as const
+  t.same(
+    groupsOf([a, b, c], 1, (file) => (file === b ? '' : '// Virtual time.\n')),
+    [[a, c], [b]],
+  )
 })
 
 t.test('a file gets its own process only with a reason', async (t) => {

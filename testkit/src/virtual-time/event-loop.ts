@@ -3,13 +3,15 @@
  *
  * A manual clock is not enough for a voter: its log uses the real disk and the system clock, so the speed of the machine would
  * decide the order of events. Here timers, immediates and the results of I/O are the events of one queue. No event runs while the
- * thread pool works, and the clock jumps to the next timer only when the sockets are quiet too.
+ * thread pool or a socket works. When nothing is left to do, the clock jumps to the next timer.
  */
 
 const real = { setImmediate, setTimeout }
 
 /** Connecting and closing a socket take several turns of the real loop, and not each of them emits an event. */
 const turnsUntilQuiet = 3
+/** Sockets that exchange messages without a pause hold back other events for this many turns. */
+const maxSocketTurns = 32
 
 /** An entry of the queue. */
 export interface LoopEvent {
@@ -35,6 +37,7 @@ export class EventLoop {
   #sequence = 0
   #holds = 0
   #turnsUntilQuiet = 0
+  #socketTurns = 0
   #isAwake = false
   #onEvent: (() => void) | undefined
   readonly #poll: NodeJS.Timeout = real.setTimeout(() => this.wake(), 1)
@@ -45,6 +48,11 @@ export class EventLoop {
 
   get nowMs(): number {
     return this.#nowMs
+  }
+
+  /** Lets time pass without running an event, as a blocked thread does. */
+  block(ms: number): void {
+    this.#nowMs += ms
   }
 
   schedule(run: () => void, delayMs = 0, keepsProcess = true): LoopEvent {
@@ -113,14 +121,18 @@ export class EventLoop {
   }
 
   #turn(): void {
+    const areSocketsBusy = this.#turnsUntilQuiet > 0
+    this.#socketTurns = areSocketsBusy ? this.#socketTurns + 1 : 0
+    if (areSocketsBusy) {
+      this.#turnsUntilQuiet -= 1
+      this.wake()
+      if (this.#socketTurns <= maxSocketTurns) return
+    }
     const next = this.#queue.at(-1)
     if (next === undefined || this.#holds > 0) return
     if (hasRequestInFlight()) return void this.#poll.refresh()
     if (next.atMs > this.#nowMs) {
-      if (this.#turnsUntilQuiet > 0) {
-        if (this.#turnsUntilQuiet-- === turnsUntilQuiet) this.#nowMs += this.eventMs
-        return this.wake()
-      }
+      if (areSocketsBusy) return void (this.#nowMs += this.eventMs)
       if (this.hasBytesInFlight()) return void this.#poll.refresh()
       if (!this.#queue.some(({ keepsProcess }) => keepsProcess) && !hasOpenSocket()) return
     }

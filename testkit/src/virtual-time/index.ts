@@ -32,5 +32,7 @@ export async function startVirtualTime({ eventMs, startMs }: VirtualTimeOptions)
 }
 
 function refuse(): never {
-  throw new Error('a child process or a worker needs the real clock: start it from a file that is not in virtual time')
+  throw new Error(
+    'a child process or a worker needs the real clock: start it from a file that is not in virtual time',
+  )
 }

@@ -32,7 +32,11 @@ export function watchSockets(loop: EventLoop): void {
     socket.setNoDelay()
   }
 
-  function observe(owner: object, name: string, observer?: (self: Socket, parameters: unknown[]) => void): void {
+  function observe(
+    owner: object,
+    name: string,
+    observer?: (self: Socket, parameters: unknown[]) => void,
+  ): void {
     const original = Reflect.get(owner, name)
     Reflect.set(owner, name, function (this: Socket, ...parameters: unknown[]): unknown {
       loop.noteSocketActivity()

@@ -1,4 +1,5 @@
 /** Puts the timers and the clocks of the process on the virtual event loop. */
+import { AsyncResource } from 'node:async_hooks'
 import timers from 'node:timers'
 import timerPromises from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -16,7 +17,8 @@ class Timer {
   constructor(loop: EventLoop, callback: () => void, delayMs: number) {
     this.#loop = loop
     this.#delayMs = delayMs
-    this.#event = loop.schedule(callback, delayMs)
+    const context = new AsyncResource('Timeout')
+    this.#event = loop.schedule(() => context.runInAsyncScope(callback), delayMs)
   }
 
   refresh(): this {
@@ -115,6 +117,11 @@ function wait(
 export function replaceClocks(loop: EventLoop, startMs: number): void {
   performance.now = () => loop.nowMs
   Date.now = () => startMs + Math.floor(loop.nowMs)
+  // Without another thread, this is a synchronous sleep.
+  Atomics.wait = (_array, _index, _value, ms = Infinity) => {
+    loop.block(ms)
+    return 'timed-out'
+  }
   globalThis.Date = Date.prototype.constructor = new Proxy(Date, {
     construct: (original, parameters, target) =>
       Reflect.construct(original, parameters.length > 0 ? parameters : [original.now()], target),
