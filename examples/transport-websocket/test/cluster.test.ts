@@ -1,3 +1,4 @@
+// Virtual time.
 import t from 'tap'
 import { runSixNodes } from '../../../packages/server/test/transports/six-nodes.ts'
 import { webSocketTransport } from '../src/web-socket-transport.ts'

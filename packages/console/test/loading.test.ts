@@ -1,3 +1,4 @@
+// Virtual time.
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { controller } from '@quorate/controller'
@@ -7,7 +8,7 @@ import { prepare } from '../src/views/prepare.ts'
 import type { Sources } from '../src/views/view.ts'
 
 t.test('a node shows no topics until it has caught up', async (t) => {
-  const options = { peers: { 1: await freeAddress() }, logger: silentLogger, commandTimeoutMs: 60_000 }
+  const options = { peers: { 1: await freeAddress() }, logger: silentLogger }
   await using store = await openStore(controller, options)
   const viewer = { principal: undefined, host: '', allows: () => true }
   const page = prepare('/api/topics', viewer, { store } as Sources)

@@ -1,16 +1,16 @@
+// Virtual time.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
 import { controller, type ControllerRecord, emptyImage, foldRecords } from '@quorate/controller'
-import { type HistoryOptions, StoreError } from '@quorate/store'
+import { type HistoryOptions, openStore, StoreError } from '@quorate/store'
 import t from 'tap'
 import { openConsole, type Viewer, type WebConsole } from '../src/index.ts'
 import type { Pages } from '../src/pages.ts'
 import { prepare } from '../src/views/prepare.ts'
 import type { Sources } from '../src/views/view.ts'
 import type { Update } from '../../monitor/src/web/updates.ts'
-import { openStore } from '../../store/test/support/patient.ts'
 
 const anyone: Viewer = { principal: undefined, host: '', allows: () => true }
 
@@ -87,7 +87,6 @@ async function open() {
     path,
     id: 1,
     peers: { 1: await freeAddress() },
-    raft: { electionTimeoutMs: 20 },
   })
   await store.execute.beginCluster({ clusterId: 'shop' })
   const web = openConsole({ store, connect })

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it subscribes to diagnostics channels for good.
 import { subscribe } from 'node:diagnostics_channel'
 import { readFileSync } from 'node:fs'

@@ -1,10 +1,10 @@
+// Virtual time.
 import { recoverStore } from '@quorate/store'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { type Cluster, joinCluster } from '../src/index.ts'
 
 const peers = { 1: 'one', 2: 'two', 3: 'three' }
-const raft = { electionTimeoutMs: 100, fetchTimeoutMs: 400, fetchMaxWaitMs: 40 }
 
 /** With `voters` naming only node 1, the others are observers. */
 function service(
@@ -21,7 +21,6 @@ function service(
         id,
         peers: voters,
         listen: peers[id],
-        raft,
         transport: network.transport(peers[id]),
       }),
   }

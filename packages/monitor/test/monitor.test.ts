@@ -1,3 +1,4 @@
+// Virtual time.
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { get as secureGet } from 'node:https'
@@ -6,7 +7,7 @@ import { text } from 'node:stream/consumers'
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
-import { localOrdering, type StoreAuthorization } from '@quorate/store'
+import { localOrdering, openStore, type StoreAuthorization } from '@quorate/store'
 import { until } from '@quorate/testkit'
 import { makeAuthority } from '@quorate/testkit/authority'
 import { certificatePrincipals, scramCredential, scramMechanism } from '@quorate/transport'
@@ -14,7 +15,6 @@ import t from 'tap'
 import { type Monitor, openMonitor } from '../src/index.ts'
 import { action } from '../src/store/actions.ts'
 import { common, copies, definition } from './notes.ts'
-import { openStore } from '../../store/test/support/patient.ts'
 
 async function get({ address }: Monitor, path: string) {
   const response = await fetch(`http://${address.replace('0.0.0.0', '127.0.0.1')}${path}`)

@@ -1,3 +1,4 @@
+// Virtual time.
 import { rpcClient, serveRpc, type Transport } from '@quorate/transport'
 import { manualClock } from '@quorate/base/testing'
 import { tcp } from '@quorate/transport-tcp'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { rpcClient, serveRpc, type Transport } from '@quorate/transport'
 import { systemClock, systemRandom } from '@quorate/base'
 import { memoryNetwork } from '@quorate/transport-memory'

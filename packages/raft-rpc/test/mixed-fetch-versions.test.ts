@@ -1,3 +1,4 @@
+// Virtual time.
 import { systemClock as clock, systemRandom as random } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
 import { createLog, type Log, openLog } from '@quorate/log'
@@ -74,7 +75,6 @@ class DiskNode {
         },
         leadership: () => undefined,
       },
-      electionTimeoutMs: 200,
     })
   }
 

@@ -1,3 +1,4 @@
+// Virtual time.
 import { freeAddress } from '@quorate/base/testing'
 import {
   createMemorySnapshotDirectory,
@@ -66,7 +67,6 @@ async function start(t: Test, id: number, peers: ReadonlyMap<number, string>) {
     snapshots,
     transport: quorum,
     stateMachine: machine,
-    electionTimeoutMs: 200,
     snapshotRetainCount: 1,
     snapshotFetchMaxBytes: 1_000,
   })

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it replaces `dns.lookup`.
 import dns from 'node:dns'
 import { isIP } from 'node:net'
@@ -58,7 +59,6 @@ t.test('two voters commit after a restart, although the name of the third gets n
       directoryId: `disk-${id}`,
       clusterId: 'names',
       voters: [...peers.keys()].map((voter) => ({ id: voter, directoryId: `disk-${voter}` })),
-      electionTimeoutMs: 100,
       log: logs[id - 1]!,
       transport: quorum,
       stateMachine: { apply: () => undefined, leadership: () => undefined },

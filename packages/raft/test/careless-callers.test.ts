@@ -1,3 +1,4 @@
+// Virtual time.
 import type { Batch } from '@quorate/base'
 import t, { type Test } from 'tap'
 import { openRaft, type RaftOptions, type StateMachine } from '../src/index.ts'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { openMemoryLog } from '@quorate/log/memory'
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { openMemoryLog } from '@quorate/log/memory'
 import t from 'tap'
 import { openRaft, type RaftOptions } from '../src/index.ts'

@@ -1,3 +1,4 @@
+// Virtual time.
 import t from 'tap'
 import { copyFixture, recorded, startCluster } from './cluster.ts'
 import { missingKeys } from './keys.ts'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { openLog } from '@quorate/log'

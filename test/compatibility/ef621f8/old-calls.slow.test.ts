@@ -1,3 +1,4 @@
+// Virtual time.
 import { join } from 'node:path'
 import { systemClock, systemRandom } from '@quorate/base'
 import {

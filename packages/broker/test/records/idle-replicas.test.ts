@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it counts the uses of a private class.
 import t, { type Test } from 'tap'
 import { Replica } from '../../src/replicas/replica.ts'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { join } from 'node:path'
 import { type Batch, nextOffset } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'

@@ -1,9 +1,9 @@
+// Virtual time.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { backupStore, restoreStore, stateMachineOf } from '@quorate/store'
+import { backupStore, openStore, restoreStore, stateMachineOf } from '@quorate/store'
 import t from 'tap'
 import { controller, deltaBetween, emptyImage, foldRecords, imageOffset } from '../../src/index.ts'
-import { openStore } from '../../../store/test/support/patient.ts'
 
 const machine = stateMachineOf(controller)
 const partition = { topicId: 'orders-id', partitionId: 0 }

@@ -1,11 +1,11 @@
+// Virtual time.
 import { silentLogger } from '@quorate/base'
-import { incompatibilities, outline, scope } from '@quorate/store'
+import { incompatibilities, openStore, outline, scope } from '@quorate/store'
 import t from 'tap'
 import { z } from 'zod'
 import * as mini from 'zod/mini'
 import { fleet, joinFleet } from '../../src/index.ts'
 import { testFleet } from '../../src/testing/index.ts'
-import { openStore } from '../../../store/test/support/patient.ts'
 
 t.test('the info of a fleet may be an object of zod/mini', async (t) => {
   // As for tables, the types name only the full library.

@@ -1,9 +1,8 @@
 import { manualClock } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
-import { again, command, localOrdering } from '@quorate/store'
+import { again, command, localOrdering, openStore } from '@quorate/store'
 import t from 'tap'
 import { addUnit, fleet } from '../../src/index.ts'
-import { openStore } from '../../../store/test/support/patient.ts'
 
 /**
  * Runs a placement in steps. Each takes the given milliseconds of the wall clock, while the timers stand still.

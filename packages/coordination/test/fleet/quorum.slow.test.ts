@@ -1,3 +1,4 @@
+// Virtual time.
 import { setTimeout as delay } from 'node:timers/promises'
 import { silentLogger } from '@quorate/base'
 import {
@@ -14,7 +15,6 @@ import { joinFleet } from '../../src/index.ts'
 import { planes, recorder } from '../support/workers.ts'
 
 const peers = { 1: 'one', 2: 'two', 3: 'three' }
-const raft = { electionTimeoutMs: 100, fetchTimeoutMs: 400, fetchMaxWaitMs: 40 }
 
 const loginAs = (name: string) => ({
   mechanism: 'NAME',
@@ -36,7 +36,6 @@ async function quorum(t: Test, definition: ReturnType<typeof planes>['manual'], 
         path: `${path}/${id}`,
         id,
         peers,
-        raft,
         transport: network.transport(peers[id]),
         ...(secured && { ...secured, credentials: loginAs(peers[id]) }),
       }),
@@ -58,7 +57,7 @@ async function quorum(t: Test, definition: ReturnType<typeof planes>['manual'], 
 t.test('a voter, an observer and a client share the work, and a failover ends no session', async (t) => {
   const { even } = planes(4_000)
   const { network, leader, follower, client } = await quorum(t, even)
-  await using observer = await openStore(even, { peers, raft, transport: network.transport('observer') })
+  await using observer = await openStore(even, { peers, transport: network.transport('observer') })
   await using remote = client('client')
   const { options, active, calls } = recorder()
   await using _voter = await joinFleet(follower, 'workers', options('voter'))

@@ -1,11 +1,12 @@
+// Virtual time.
 import { get } from 'node:https'
 import { freeAddress } from '@quorate/base/testing'
 import { makeAuthority } from '@quorate/testkit/authority'
 import t from 'tap'
+import { openStore } from '@quorate/store'
 import { type Any, fail, hang, record } from '../../../base/test/support/recorder.ts'
 import { openMonitor } from '../../src/index.ts'
 import { common, definition } from '../notes.ts'
-import { openStore } from '../../../store/test/support/patient.ts'
 
 t.test(
   "a store's rowNeeds is called once for a page of rows, which its exception or promise fails",

@@ -1,3 +1,4 @@
+// Virtual time.
 import { freeAddress } from '@quorate/base/testing'
 import { openStore } from '@quorate/store'
 import t from 'tap'

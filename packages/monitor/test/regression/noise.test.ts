@@ -1,3 +1,4 @@
+// Virtual time.
 import { openStore, type StoreStatus } from '@quorate/store'
 import { until } from '@quorate/testkit'
 import t from 'tap'

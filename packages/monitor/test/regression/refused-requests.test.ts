@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it replaces functions of built-in modules.
 import fs from 'node:fs/promises'
 import { get } from 'node:https'
@@ -7,9 +8,9 @@ import { until } from '@quorate/testkit'
 import { makeAuthority } from '@quorate/testkit/authority'
 import { scramCredential, scramMechanism } from '@quorate/transport'
 import t from 'tap'
+import { openStore } from '@quorate/store'
 import { openMonitor } from '../../src/index.ts'
 import { common, definition } from '../notes.ts'
-import { openStore } from '../../../store/test/support/patient.ts'
 
 t.test('a member that is opening responds with 503', async (t) => {
   await using monitor = await openMonitor({ port: 0 })

@@ -1,8 +1,9 @@
+// Virtual time.
 import { until } from '@quorate/testkit'
 import t from 'tap'
+import { openStore } from '@quorate/store'
 import { openMonitor } from '../../src/index.ts'
 import { common, definition } from '../notes.ts'
-import { openStore } from '../../../store/test/support/patient.ts'
 
 t.test("the monitor keeps getting a metric for which the store's own sink throws", async (t) => {
   const gauges = new Map<string, number>()

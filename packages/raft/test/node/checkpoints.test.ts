@@ -1,3 +1,4 @@
+// Virtual time.
 import { setTimeout } from 'node:timers/promises'
 import {
   createMemorySnapshotDirectory,

@@ -1,3 +1,4 @@
+// Virtual time.
 import { LogError } from '@quorate/log'
 import { openMemoryLog } from '@quorate/log/memory'
 import t from 'tap'

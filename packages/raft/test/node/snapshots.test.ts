@@ -1,3 +1,4 @@
+// Virtual time.
 import { openMemoryLog, openMemorySnapshots, createMemorySnapshotDirectory } from '@quorate/log/memory'
 import type { MemoryLog } from '@quorate/log/memory'
 import { createMemoryStorage } from '@quorate/log/memory'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { openMemoryLog } from '@quorate/log/memory'
 import t, { type Test } from 'tap'
 import { controlBatch, ControlRecordType } from '../../src/core/control-records.ts'

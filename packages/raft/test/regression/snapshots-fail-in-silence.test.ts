@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it checks process warnings.
 import { once } from 'node:events'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Virtual time.
 // docs/reference/access.md is what comes of this: REWRITE=1 writes it anew.
 import { errorCode, systemClock as clock, systemRandom as random } from '@quorate/base'
 import { replicationHandlers, replicationNeeds } from '@quorate/broker'
@@ -45,8 +46,6 @@ const node = await openNode({
   roles: ['controller', 'broker'],
   controllers: { 1: 'node' },
   transport: network.transport('node'),
-  raft: { electionTimeoutMs: 50 },
-  heartbeatIntervalMs: 50,
   authentication: { mechanisms: [scramMechanism({ mechanism, credentialOf: () => known })] },
   authorizer: { superUsers: ['User:admin'] },
 })

@@ -1,3 +1,4 @@
+// Virtual time.
 import t from 'tap'
 import { aclsOutput, aclsTable, addAcls, listAcls, removeAcls } from '../../src/admin/acls.ts'
 import type { AclOptions } from '../../src/admin/acl-options.ts'

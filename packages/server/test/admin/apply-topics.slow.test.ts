@@ -1,3 +1,4 @@
+// Virtual time.
 import t from 'tap'
 import { carryOut, failIfImpossible, planApply } from '../../src/admin/apply/apply-topics.ts'
 import { appliedOf, appliedOutput, planLines } from '../../src/admin/apply/output.ts'

@@ -1,3 +1,4 @@
+// Virtual time.
 import t from 'tap'
 import { unregisterBroker } from '../../src/admin/brokers.ts'
 import { openCluster } from './cluster.ts'

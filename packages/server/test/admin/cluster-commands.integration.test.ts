@@ -1,3 +1,4 @@
+// Virtual time.
 import { systemClock } from '@quorate/base'
 import { controller } from '@quorate/controller'
 import { connectStore, openStore } from '@quorate/store'
@@ -101,14 +102,12 @@ t.test('a voter is added when it has caught up, leads, and another one is remove
   const path = t.testdir()
   const network = memoryNetwork()
   const peers = { 1: 'one' }
-  const raft = { electionTimeoutMs: 500, fetchTimeoutMs: 1_000, fetchMaxWaitMs: 20 }
   const open = (id: number, more: object = {}) =>
     openStore(controller, {
       path: `${path}/${id}`,
       id,
       peers,
       transport: network.transport(`node ${id}`),
-      raft,
       ...more,
     })
   const one = await open(1)

@@ -1,3 +1,4 @@
+// Virtual time.
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
 import t from 'tap'

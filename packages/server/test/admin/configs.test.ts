@@ -1,3 +1,4 @@
+// Virtual time.
 import t from 'tap'
 import {
   changeConfigs,

@@ -1,12 +1,13 @@
+// Virtual time.
 import { controller } from '@quorate/controller'
 import t from 'tap'
+import { openStore } from '@quorate/store'
 import { addAcls, removeAcls } from '../../src/admin/acls.ts'
 import { changeConfigs } from '../../src/admin/configs.ts'
 import { dumpOutput, type DumpOptions, dumpRecords } from '../../src/admin/dump.ts'
 import { changeQuotas } from '../../src/admin/quotas.ts'
 import { removePassword, setPassword } from '../../src/admin/users.ts'
 import { openCluster } from './cluster.ts'
-import { openStore } from '../../../store/test/support/patient.ts'
 
 async function dumped(path: string, options?: DumpOptions) {
   const records = []

@@ -1,11 +1,12 @@
+// Virtual time.
 // Own process: it changes the environment.
 import { freePort } from '@quorate/base/testing'
 import { controller } from '@quorate/controller'
 import t from 'tap'
+import { openStore } from '@quorate/store'
 import { commandOutputs } from '../../src/admin/outputs.ts'
 import { run } from '../cli/quorate.ts'
 import { openCluster } from './cluster.ts'
-import { openStore } from '../../../store/test/support/patient.ts'
 
 type Path = keyof typeof commandOutputs
 

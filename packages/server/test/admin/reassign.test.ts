@@ -1,3 +1,4 @@
+// Virtual time.
 import { systemClock } from '@quorate/base'
 import t from 'tap'
 import {

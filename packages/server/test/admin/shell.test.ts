@@ -1,3 +1,4 @@
+// Virtual time.
 import { PassThrough } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import t from 'tap'

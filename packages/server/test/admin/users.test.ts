@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it changes the environment.
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
 import { PassThrough } from 'node:stream'

@@ -1,4 +1,6 @@
+// Virtual time.
 import { rm } from 'node:fs/promises'
+import { setTimeout as delay } from 'node:timers/promises'
 import { freePort } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import t from 'tap'
@@ -21,7 +23,6 @@ t.test('voters go, come back, get a new disk and take over by commands, while cl
       roles: ['controller'],
       controllers,
       start,
-      raft: { electionTimeoutMs: 300 },
     })
   const nodes = await Promise.all([open(1), open(2), open(3)])
   t.teardown(() => Promise.all(nodes.map((node) => node.close())))
@@ -37,6 +38,7 @@ t.test('voters go, come back, get a new disk and take over by commands, while cl
       const ops = [{ key: 'producer_byte_rate', value: written + 1 }]
       await client.execute.alterClientQuotas({ entries: [{ entity, ops }] })
       written += 1
+      await delay(50)
     }
   })()
   const quorum = async (...words: string[]) => {

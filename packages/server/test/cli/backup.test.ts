@@ -1,3 +1,4 @@
+// Virtual time.
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freePort } from '@quorate/base/testing'

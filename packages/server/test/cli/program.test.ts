@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it changes the environment.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -86,7 +87,7 @@ t.test('help and version go to standard output and end with 0', async (t) => {
 t.test('one node is a whole cluster, and the program talks to it', async (t) => {
   const port = await freePort()
   const directory = t.testdir({
-    'node.yaml': singleNode(port, 'logLevel: silent', 'heartbeatIntervalMs: 50'),
+    'node.yaml': singleNode(port, 'logLevel: silent'),
   })
   const config = join(directory, 'node.yaml')
   const bootstrap = ['--bootstrap', `127.0.0.1:1,127.0.0.1:${port}`]

@@ -1,3 +1,4 @@
+// Virtual time.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { memoryNetwork } from '@quorate/transport-memory'
@@ -42,7 +43,6 @@ t.test(
           roles: ['controller'],
           controllers,
           transport: network.transport(controllers[id]),
-          raft: { electionTimeoutMs: 50 },
         }),
       ),
     )

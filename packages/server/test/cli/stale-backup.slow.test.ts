@@ -1,3 +1,4 @@
+// Virtual time.
 import { rmSync } from 'node:fs'
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
@@ -9,7 +10,7 @@ import { library } from './store-definition.ts'
 t.test('a stale backup comes from the restarted survivor, and not from an empty node', async (t) => {
   const path = t.testdir()
   const peers = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() }
-  const common = { peers, logger: silentLogger, commandTimeoutMs: 30_000 }
+  const common = { peers, logger: silentLogger }
   const open = (id: number, start: 'bootstrap' | 'join' = 'bootstrap') =>
     openStore(library, { ...common, path: `${path}/${id}`, id, start })
   const backUp = (...addresses: string[]) =>

@@ -1,3 +1,4 @@
+// Virtual time.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLogger } from '@quorate/base'
@@ -29,7 +30,6 @@ async function openLibrary(path: string, options: object = {}) {
     history: 'permanent',
     clientListeners: [{ listen }],
     logger: silentLogger,
-    commandTimeoutMs: 30_000,
     ...options,
   })
   return Object.assign(store, { at: ['--bootstrap', listen] })
@@ -232,7 +232,6 @@ t.test('the commands for Kafka recognize a store, and name the right command', a
       peers: { 1: address },
       history: 'permanent',
       logger: silentLogger,
-      commandTimeoutMs: 30_000,
     })
     await store.execute.lend({ title: 'x' })
     await backupStore(store, file)

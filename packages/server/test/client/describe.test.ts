@@ -1,10 +1,11 @@
+// Virtual time.
 import { controller } from '@quorate/controller'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
+import { connectStore } from '@quorate/store'
 import { describeCluster, describeQuorum } from '../../src/client/describe.ts'
 import { describeTopics, partitionPages } from '../../src/client/pages.ts'
 import { openNode } from '../../src/node/open-node.ts'
-import { connectStore } from '../../../store/test/support/patient.ts'
 
 const controllers = { 1: 'node-1', 2: 'node-2', 3: 'node-3' }
 
@@ -20,8 +21,6 @@ t.test('one node describes the cluster when the others are gone', async (t) => {
         roles: ['controller', 'broker'],
         controllers,
         transport: network.transport(`node-${id}`),
-        raft: { electionTimeoutMs: 50 },
-        heartbeatIntervalMs: 50,
         controlledShutdownTimeoutMs: 50,
       }),
     ),

@@ -1,14 +1,14 @@
+// Virtual time.
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { freeAddress } from '@quorate/base/testing'
 import { controller, followTopics } from '@quorate/controller'
-import { StoreError } from '@quorate/store'
+import { connectStore, StoreError } from '@quorate/store'
 import { eventually, SharedLink, startProxy } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { splitAddress } from '../../src/config/address.ts'
 import { openNode } from '../../src/node/open-node.ts'
 import { addBrokers, FollowedTopics, topicCommands, topicsIn } from './followed-topics.ts'
-import { connectStore } from '../../../store/test/support/patient.ts'
 
 /** Controllers on TCP, without security, and a client. */
 async function openCluster(t: Test, ids: readonly number[] = [1]) {
@@ -23,7 +23,6 @@ async function openCluster(t: Test, ids: readonly number[] = [1]) {
         id,
         path: join(root, `${id}`),
         roles: ['controller'],
-        raft: { electionTimeoutMs: 200 },
       }),
     ),
   )

@@ -1,3 +1,4 @@
+// Virtual time.
 import { once } from 'node:events'
 import { get as request } from 'node:https'
 import { connect } from 'node:net'
@@ -241,7 +242,6 @@ t.test('a console without a login is no way around SASL, and can be turned off',
     clusterId: 'shop',
     roles: ['controller', 'broker'],
     controllers: { 1: await freeAddress() },
-    raft: { electionTimeoutMs: 50 },
   } as const
   const listeners = [{ name: 'CLIENT', host: '127.0.0.1', port: 0, saslMechanisms: ['PLAIN'] }] as const
   const open = await openNode({ ...common, http: { port: 0 }, kafka: { storage, listeners } })

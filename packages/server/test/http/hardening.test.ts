@@ -1,3 +1,4 @@
+// Virtual time.
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { getCACertificates, setDefaultCACertificates } from 'node:tls'

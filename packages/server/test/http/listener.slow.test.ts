@@ -1,3 +1,4 @@
+// Virtual time.
 import { join } from 'node:path'
 import { silentLogger } from '@quorate/base'
 import { freeAddress, freePort } from '@quorate/base/testing'
@@ -21,7 +22,6 @@ async function open(path: string, options: Partial<NodeOptions>) {
     clusterId: 'shop',
     roles: ['controller', 'broker'],
     controllers: { 1: await freeAddress() },
-    raft: { electionTimeoutMs: 50 },
     http: { port: 0 },
     ...options,
   })
@@ -66,8 +66,6 @@ t.test('a node that loses its controller stays live, becomes unready, and report
   const root = t.testdir()
   const common = {
     controllers: { 1: await freeAddress() },
-    sessionTimeoutMs: 1_000,
-    heartbeatIntervalMs: 100,
   }
   await using broker = await open(join(root, 'b'), {
     ...common,

@@ -1,3 +1,4 @@
+// Virtual time.
 import { KafkaCode } from '@quorate/kafka-protocol'
 import * as api from '@quorate/kafka-protocol/messages'
 import { until } from '@quorate/testkit'
@@ -145,6 +146,8 @@ t.test('a reassignment moves the records, and DeleteRecords and DescribeLogDirs 
   await create('moved')
   await until(async () => (await produce(one, 'moved', batchOf(['a']))).error === 'NONE')
   await produce(one, 'moved', batchOf(['b']))
+  // Metadata waits until broker 2 knows the topic.
+  await two.request(api.Metadata, { topics: [{ name: 'moved' }] })
   t.equal((await produce(two, 'moved', batchOf(['c']))).error, 'NOT_LEADER_OR_FOLLOWER')
   const topics = [{ name: 'moved', partitions: [{ partitionIndex: 0, replicas: [2, 1] }] }]
   t.same(

@@ -1,3 +1,4 @@
+// Virtual time.
 import { silentLogger } from '@quorate/base'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import { encodeRequest } from '@quorate/kafka-protocol/codec'

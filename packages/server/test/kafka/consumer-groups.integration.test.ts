@@ -1,3 +1,4 @@
+// Virtual time.
 import { setTimeout as delay } from 'node:timers/promises'
 import { Consumer, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka'
 import t from 'tap'

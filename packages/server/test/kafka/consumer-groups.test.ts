@@ -1,3 +1,4 @@
+// Virtual time.
 import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { AclOperation, ConfigResource, ResourceType } from '@quorate/controller'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { statfsSync } from 'node:fs'
 import { silentLogger } from '@quorate/base'
 import { kafkaCodeName } from '@quorate/kafka-protocol'

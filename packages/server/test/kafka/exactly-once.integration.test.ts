@@ -1,3 +1,4 @@
+// Virtual time.
 import * as platformatic from '@platformatic/kafka'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'

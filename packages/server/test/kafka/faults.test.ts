@@ -1,3 +1,4 @@
+// Virtual time.
 import { topicNamed } from '@quorate/controller'
 import { encodeBatch, KafkaCode } from '@quorate/kafka-protocol'
 import { decodeResponse, type KafkaApi } from '@quorate/kafka-protocol/codec'

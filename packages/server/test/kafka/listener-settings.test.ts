@@ -1,3 +1,4 @@
+// Virtual time.
 import { once } from 'node:events'
 import { connect, type ConnectionOptions } from 'node:tls'
 import * as api from '@quorate/kafka-protocol/messages'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { connect } from 'node:tls'
 import { AclOperation, ResourceType } from '@quorate/controller'
 import { KafkaCode } from '@quorate/kafka-protocol'

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it replaces functions of built-in modules.
 import fs from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'

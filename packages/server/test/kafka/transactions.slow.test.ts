@@ -1,3 +1,4 @@
+// Virtual time.
 import { AclOperation, ResourceType, supportedFeatures } from '@quorate/controller'
 import { kafkaCodeName, readBatchHeader, splitBatches } from '@quorate/kafka-protocol'
 import * as api from '@quorate/kafka-protocol/messages'

@@ -1,3 +1,4 @@
+// Virtual time.
 // Behaviour that real clients depend on, and that other implementations of Kafka's protocol have got wrong.
 import { encodeBatch, KafkaCode } from '@quorate/kafka-protocol'
 import { decodeResponse, encodeRequest } from '@quorate/kafka-protocol/codec'

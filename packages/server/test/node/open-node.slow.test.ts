@@ -1,3 +1,4 @@
+// Virtual time.
 import { Refusal } from '@quorate/store'
 import { memoryNetwork, type MemoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
@@ -15,6 +16,7 @@ interface Options {
   readonly clusterId?: string
   readonly start?: 'join'
   readonly sessionTimeoutMs?: number
+  readonly heartbeatIntervalMs?: number
   readonly controllers?: Readonly<Record<number, string>>
 }
 
@@ -26,8 +28,6 @@ async function open(t: Test, { network, id, path, ...options }: Options): Promis
     controllers,
     listen: `node-${id}`,
     transport: network.transport(`node-${id}`),
-    raft: { electionTimeoutMs: 50 },
-    heartbeatIntervalMs: 50,
     controlledShutdownTimeoutMs: 200,
     ...options,
   })
@@ -138,7 +138,8 @@ t.test('options that make no sense are refused, and leave nothing behind', async
     network: memoryNetwork(),
     id: 1,
     roles: ['controller', 'broker'],
-    sessionTimeoutMs: 60,
+    sessionTimeoutMs: 3_000,
+    heartbeatIntervalMs: 2_000,
   } as const
   await t.rejects(open(t, wrong), TypeError)
   await open(t, { ...wrong, sessionTimeoutMs: 9_000 })

@@ -1,3 +1,4 @@
+// Virtual time.
 import { join } from 'node:path'
 import { memoryPartitionStorage } from '@quorate/broker'
 import { until } from '@quorate/testkit'
@@ -26,7 +27,6 @@ async function open(t: Test, addresses: readonly string[], maxFrameBytes = 256 *
         roles: id === 0 ? ['controller', 'broker'] : ['broker'],
         listen,
         transport: network.transport(`host-${id}`),
-        heartbeatIntervalMs: 50,
         kafka: {
           listeners: [{ name: 'CLIENT', host: '127.0.0.1', port: 0 }],
           storage: memoryPartitionStorage(),

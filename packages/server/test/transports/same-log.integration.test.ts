@@ -1,3 +1,4 @@
+// Virtual time.
 import { seededRandom } from '@quorate/base/testing'
 import { command, openStore, refuse, table } from '@quorate/store'
 import type { Transport } from '@quorate/transport'
@@ -17,7 +18,7 @@ const book = command({ accounts }, accounts.fields, (tx, entry) => {
 async function logsOn(transport: Transport, path: string): Promise<readonly unknown[][]> {
   const random = seededRandom(7)
   const peers = await freeAddresses(3)
-  const common = { peers, transport, commandTimeoutMs: 30_000 }
+  const common = { peers, transport }
   const nodes = await Promise.all(
     [1, 2, 3].map((id) => openStore({ accounts, book }, { ...common, id, path: `${path}/${id}` })),
   )

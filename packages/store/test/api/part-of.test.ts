@@ -1,8 +1,8 @@
+// Virtual time.
 import { openMemoryLog } from '@quorate/log/memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, localOrdering, partOf, scope, table } from '../../src/index.ts'
-import { openStore } from '../support/patient.ts'
+import { command, localOrdering, openStore, partOf, scope, table } from '../../src/index.ts'
 
 const notes = table(1, { id: z.int(), text: z.string() }, { key: 'id' })
 const write = command({ notes }, notes.fields, (tx, note) => tx.notes.set(note))

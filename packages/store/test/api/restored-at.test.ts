@@ -1,7 +1,7 @@
+// Virtual time.
 import t from 'tap'
-import { advanceStore, command, given } from '../../src/index.ts'
+import { advanceStore, command, connectStore, given, openStore } from '../../src/index.ts'
 import { freeAddress } from '@quorate/base/testing'
-import { connectStore, openStore } from '../support/patient.ts'
 
 const definition = { since: command({}, {}, (_tx, _input, at) => at.restoredAt) }
 

@@ -1,3 +1,4 @@
+// Virtual time.
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemClock, systemRandom } from '@quorate/base'
@@ -6,7 +7,7 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { NodeConnections } from '../../src/api/client/node-connections.ts'
-import { command, event, table } from '../../src/index.ts'
+import { command, event, openStore, table } from '../../src/index.ts'
 import { encodeAnnouncement } from '../../src/protocol/announcements.ts'
 import { encodeChangesRequest } from '../../src/features/changes/change-messages.ts'
 import { encodePageRequest } from '../../src/protocol/history/pages.ts'
@@ -23,7 +24,6 @@ import { decodeRead, encodeRead } from '../../src/protocol/messages/read-message
 import type { Any } from '../../src/schema/definition/any.ts'
 import { encodeResult } from '../../src/state-machine/commands/result.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
-import { openStore } from '../support/patient.ts'
 
 const Noted = event(1, { text: z.string() })
 const notes = table(2, Noted.fields, { key: 'text' })

@@ -1,13 +1,13 @@
+// Virtual time.
 import { silentLogger, systemClock } from '@quorate/base'
 import t from 'tap'
 import { z } from 'zod'
-import { command, type Ordering, table } from '../../src/index.ts'
+import { command, openStore, type Ordering, table } from '../../src/index.ts'
 import { followLog } from '../../src/assembly/follow-log.ts'
 import { Replica } from '../../src/node/replica/replica.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 import { inMemory } from '../support/versions.ts'
-import { openStore } from '../support/patient.ts'
 
 const rows = table(1, { id: z.int(), code: z.int() }, { key: 'id', unique: ['code'] })
 const codeOf = (id: number): number => (id * 7919) % 1_000_003

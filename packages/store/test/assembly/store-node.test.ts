@@ -1,3 +1,4 @@
+// Virtual time.
 import { manualClock } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
 import { until } from '@quorate/testkit'

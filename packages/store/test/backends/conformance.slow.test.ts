@@ -1,3 +1,4 @@
+// Virtual time.
 import { createLog, openLog, openSnapshots } from '@quorate/log'
 import {
   createMemorySnapshotDirectory,

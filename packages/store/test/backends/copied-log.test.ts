@@ -1,3 +1,4 @@
+// Virtual time.
 import { type Logger, silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
@@ -5,11 +6,10 @@ import type { Transport } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { command, type SharedLog, sharedOrdering, table } from '../../src/index.ts'
+import { command, connectStore, openStore, type SharedLog, sharedOrdering, table } from '../../src/index.ts'
 import { isGuestEntryId } from '../../src/backends/shared/entry-id.ts'
 import { encodeStatusQuestion } from '../../src/protocol/messages/status-message.ts'
 import { SharedTable } from '../support/shared-table.ts'
-import { connectStore, openStore } from '../support/patient.ts'
 
 const counts = table(1, { name: z.string(), count: z.int() }, { key: 'name' })
 const add = command({ counts }, { name: z.string() }, (tx, { name }) => {

@@ -1,3 +1,4 @@
+// Virtual time.
 import {
   createMemorySnapshotDirectory,
   createMemoryStorage,

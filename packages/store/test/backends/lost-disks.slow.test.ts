@@ -1,9 +1,11 @@
+// Virtual time.
 import { rm } from 'node:fs/promises'
+import { setTimeout as delay } from 'node:timers/promises'
+import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { command, openStore, recoverStore, type Store, table } from '../../src/index.ts'
-import { quick } from '../support/memory-quorum.ts'
 
 const users = table(1, { id: z.int(), name: z.string() }, { key: 'id' })
 const add = command({ users }, users.fields, (tx, user) => tx.users.set(user))
@@ -22,9 +24,7 @@ async function loseTwoDisks(
       id,
       peers,
       transport: network.transport(peers[id]),
-      raft: quick,
       ...(start === undefined ? {} : { start }),
-      commandTimeoutMs: 1_000,
     })
   const nodes = await Promise.all([open(1), open(2), open(3)])
   await nodes[0].execute.add({ id: 1, name: 'ann' })
@@ -38,6 +38,8 @@ t.test('two empty disks of three begin nothing while the third node lives, which
   const path = t.testdir()
   const open = await loseTwoDisks(path)
   const nodes = await Promise.all([open(1), open(2), open(3)])
+  // Twice the wait for an absent voter.
+  await delay(20_000)
   for (const node of nodes) {
     await t.rejects(node.execute.add({ id: 2, name: 'eve' }), { code: /STORE_(NO_LEADER|OUTCOME_UNKNOWN)/ })
   }
@@ -63,6 +65,7 @@ t.test(
     const path = t.testdir()
     const open = await loseTwoDisks(path)
     const [two, three] = await Promise.all([open(2), open(3)])
+    await until(() => two.members.view().leaderId !== undefined)
     await two.execute.add({ id: 2, name: 'eve' })
     const one = await open(1)
     await t.rejects(one.execute.add({ id: 3, name: 'bob' }), { code: /STORE_(NO_LEADER|OUTCOME_UNKNOWN)/ })

@@ -1,3 +1,4 @@
+// Virtual time.
 import { rm } from 'node:fs/promises'
 import { type Logger, silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
@@ -5,9 +6,7 @@ import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, type MemberOptions, table } from '../../src/index.ts'
-import { quick } from '../support/memory-quorum.ts'
-import { openStore } from '../support/patient.ts'
+import { command, type MemberOptions, openStore, table } from '../../src/index.ts'
 
 const users = table(1, { id: z.int(), name: z.string() }, { key: 'id' })
 const load = command({ users }, { from: z.int(), count: z.int() }, (tx, { from, count }) => {
@@ -29,7 +28,6 @@ t.test(
         peers,
         start,
         transport: network.transport(peers[id]),
-        raft: quick,
       })
 
     const alone = await openStore(definition, { path: `${path}/1` })
@@ -81,7 +79,6 @@ t.test(
         id,
         peers,
         transport: network.transport(peers[id]),
-        raft: quick,
         ...options,
       })
     const [one, two, three] = await Promise.all([open(1), open(2), open(3)])
@@ -120,7 +117,6 @@ t.test('a node that was removed from the voters stays removed when it is opened 
       peers: { 1: 'one' },
       listen: peers[id],
       transport: network.transport(peers[id]),
-      raft: quick,
       ...options,
     })
   const one = await open(1)
@@ -152,7 +148,6 @@ t.test('a node that knows only some peers finds a leader that is not among them'
       id,
       peers: known,
       transport: network.transport(peers[id]),
-      raft: quick,
     })
   const [one, two, three] = await Promise.all([open(1), open(2), open(3)])
   await three.barrier()
@@ -186,13 +181,11 @@ t.test('a node without an id follows, takes commands and never votes', async (t)
     id: 1,
     peers: address,
     transport: network.transport('one'),
-    raft: quick,
   })
   const observer = await openStore(definition, {
     path: `${path}/o`,
     peers: address,
     transport: network.transport('o'),
-    raft: quick,
   })
   await observer.execute.rename({ id: 1, name: 'ann' })
   t.equal(observer.image.users.get(1)?.name, 'ann')
@@ -215,7 +208,6 @@ t.test('the directory of one of several nodes cannot be opened as if it were alo
         id,
         peers,
         transport: network.transport(peers[id]),
-        raft: quick,
       }),
     ),
   )
@@ -242,7 +234,6 @@ t.test('a removal that would end the quorum is refused, unless it is forced', as
       id,
       peers,
       transport: network.transport(peers[id]),
-      commandTimeoutMs: 30_000,
     })
   const [first, second, third] = await Promise.all([open(1), open(2), open(3)])
   await using one = first
@@ -256,7 +247,7 @@ t.test('a removal that would end the quorum is refused, unless it is forced', as
   t.same(voters(), [1, 2, 3])
   // It cannot be committed while node 3 is away.
   const removing = one.members.remove(2, { force: true }).catch(() => undefined)
-  await until(() => voters().length === 2, { timeoutMs: 30_000 })
+  await until(() => voters().length === 2)
   await using _again = await open(3)
   await removing
   await one.execute.rename({ id: 1, name: 'bob' })

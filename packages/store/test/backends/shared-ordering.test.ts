@@ -1,3 +1,4 @@
+// Virtual time.
 import { silentLogger, systemClock } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'

@@ -1,19 +1,17 @@
+// Virtual time.
 import { eventually } from '@quorate/testkit'
 import { defineApi, handle, rpcClient, systemClock, systemRandom } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { type Any, fail, hang, record } from '../../../base/test/support/recorder.ts'
-import { command, event, migration, table } from '../../src/index.ts'
-import { ann, patient, paying, payment, permanent } from './opening.ts'
-import { connectStore, openStore } from '../support/patient.ts'
+import { command, connectStore, event, migration, openStore, table } from '../../src/index.ts'
+import { ann, quiet, paying, payment, permanent } from './opening.ts'
 
 const principal = 'User:ANONYMOUS'
 const need = { operation: 'pay', resourceType: 'account', resourceName: 'ann' }
 const ofAnn = { tags: ['user:ann'] }
 const peers = { 1: 'one' }
-/** Elections are quick, and a loaded machine starts none. */
-const raft = { electionTimeoutMs: 200, fetchTimeoutMs: 60_000 }
 
 /** Node 1 is the only voter, and node 2 an observer. */
 function cluster(t: Test) {
@@ -32,10 +30,9 @@ function cluster(t: Test) {
         peers,
         path: `${directory}/${id}`,
         transport: network.transport(`node ${id}`),
-        raft,
       }
       const joining = id === 2 ? ({ listen: 'two', start: 'join' } as const) : {}
-      nodes.set(id, await openStore(definition, { ...patient, ...place, ...joining, ...options }))
+      nodes.set(id, await openStore(definition, { ...quiet, ...place, ...joining, ...options }))
       return nodes.get(id)
     },
   }
@@ -57,7 +54,7 @@ async function authorized(t: Test, options: object = {}, more: object = {}) {
   const definition = paying()
   const node = await open(1, definition, { ...permanent, ...options, authorization: { ...rules, ...more } })
   const transport = network.transport('client')
-  const client: Any = connectStore(definition, { ...patient, peers, transport })
+  const client: Any = connectStore(definition, { ...quiet, peers, transport })
   t.teardown(() => client.close())
   return { node, client, transport, rules, overrides }
 }

@@ -1,3 +1,4 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
 import { type Any, fail, hang, record, recordPort } from '../../../base/test/support/recorder.ts'

@@ -5,9 +5,8 @@ import { z } from 'zod'
 import type { Any } from '../../../base/test/support/recorder.ts'
 import { command, event, localOrdering, openStore } from '../../src/index.ts'
 
-/** The timeout is long, so that a loaded machine does not reach it. */
-export const patient = { commandTimeoutMs: 60_000, logger: silentLogger }
-export const permanent = { ...patient, history: 'permanent' } as const
+export const quiet = { logger: silentLogger }
+export const permanent = { ...quiet, history: 'permanent' } as const
 
 export const payment = { user: z.string(), cents: z.int() }
 export const byUser = { tags: ({ user }: Any) => [`user:${user}`], tagsVersion: 1 }
@@ -25,7 +24,7 @@ export async function memoryDisk(t: Test) {
   const disk = { log: await openMemoryLog(), snapshots: await openMemorySnapshots() }
   let store: Any
   t.teardown(() => store?.close())
-  return async (definition: Any, options: object = patient): Promise<Any> => {
+  return async (definition: Any, options: object = quiet): Promise<Any> => {
     await store?.close()
     store = await openStore(definition, { log: localOrdering(disk), ...options })
     return store

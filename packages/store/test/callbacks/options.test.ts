@@ -1,3 +1,4 @@
+// Virtual time.
 import { Readable, PassThrough } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import * as api from '@opentelemetry/api'
@@ -28,10 +29,10 @@ import {
 } from '../../src/index.ts'
 import { MemoryBucket } from '../support/archiving.ts'
 import { SharedTable } from '../support/shared-table.ts'
-import { ann, open, patient, paying } from './opening.ts'
+import { ann, open, quiet, paying } from './opening.ts'
 
 const definition = paying()
-const target = async () => ({ ...patient, log: localOrdering({ log: await openMemoryLog() }) })
+const target = async () => ({ ...quiet, log: localOrdering({ log: await openMemoryLog() }) })
 
 t.test(
   'onProgress is called in both phases of a restore, is not awaited, and fails it by throwing',
@@ -55,13 +56,13 @@ t.test(
   'onPoint is called once and awaited before a restore writes, and a bucket gets what it declares',
   async (t) => {
     const bucket = recordPort(new MemoryBucket())
-    const store = await open(t, definition, { ...patient, archive: { bucket: bucket.port } })
+    const store = await open(t, definition, { ...quiet, archive: { bucket: bucket.port } })
     await store.execute.pay(ann)
     await until(async () => (await store.status()).archive.offset === store.offset)
     await store.close()
     const log = await openMemoryLog()
     const restore = (onPoint: () => unknown) =>
-      restoreStore(definition, { bucket: bucket.port, onPoint }, { ...patient, log: localOrdering({ log }) })
+      restoreStore(definition, { bucket: bucket.port, onPoint }, { ...quiet, log: localOrdering({ log }) })
     for (const broken of [fail, reject]) await t.rejects(restore(broken), failure)
     t.equal(log.endOffset, 0)
     const onPoint = record()
@@ -74,7 +75,7 @@ t.test(
 
 t.test('a logger gets fields and a message, and its exceptions are ignored', async (t) => {
   const write = record(fail)
-  const store = await open(t, definition, { ...patient, logger: loggerOf(write) })
+  const store = await open(t, definition, { ...quiet, logger: loggerOf(write) })
   store.follow([{ name: 'failing', read: fail }])
   await write.called()
   await store.execute.pay(ann)
@@ -83,7 +84,7 @@ t.test('a logger gets fields and a message, and its exceptions are ignored', asy
 
 t.test('a metrics sink gets a name and a number', async (t) => {
   const metrics = { set: record(), add: record(), record: record() }
-  const store = await open(t, definition, { ...patient, metrics })
+  const store = await open(t, definition, { ...quiet, metrics })
   await store.execute.pay(ann)
   for (const method of Object.values(metrics)) {
     await method.called()
@@ -96,7 +97,7 @@ t.test('a clock, randomness and a backend get the arguments that their interface
   const random = record(Math.random)
   const shared = recordPort(new SharedTable(() => 0.5).log())
   const ordering = recordPort(sharedOrdering(shared.port, { random }))
-  const store = await open(t, definition, { ...patient, log: ordering.port, clock: clock.port, random })
+  const store = await open(t, definition, { ...quiet, log: ordering.port, clock: clock.port, random })
   await store.execute.pay(ann)
   await store.barrier()
   await store.close()

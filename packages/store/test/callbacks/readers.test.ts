@@ -1,3 +1,4 @@
+// Virtual time.
 import t, { type Test } from 'tap'
 import { type Any, fail, failure, hang, record, reject } from '../../../base/test/support/recorder.ts'
 import { command, entity, projection, table } from '../../src/index.ts'

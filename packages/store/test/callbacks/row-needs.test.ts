@@ -1,3 +1,4 @@
+// Virtual time.
 import { until } from '@quorate/testkit'
 import { anonymous } from '@quorate/transport'
 import t, { type Test } from 'tap'

@@ -1,13 +1,13 @@
+// Virtual time.
 import { createReadStream, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
 import { keyOfEntry, valueOfEntry } from '../../src/disk-tables/cursors.ts'
 import { Run } from '../../src/disk-tables/run.ts'
-import { backupStore, type RestoreProgress, restoreStore } from '../../src/index.ts'
+import { backupStore, openStore, type RestoreProgress, restoreStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { catalogue, fill, rowsOf } from './catalogue.ts'
-import { openStore } from '../support/patient.ts'
 
 t.test('a run sorts keys that are prefixes of each other, or share long ones', async (t) => {
   const random = seededRandom(1)

@@ -1,12 +1,12 @@
+// Virtual time.
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { z } from 'zod'
 import { LayeredMap } from '../../src/disk-tables/layered-map.ts'
-import { command, migration, table } from '../../src/index.ts'
+import { command, migration, openStore, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 import { catalogue, fill, rowsOf, small, tableFilesIn } from './catalogue.ts'
-import { openStore } from '../support/patient.ts'
 
 const covered = catalogue({ storage: 'disk', covering: ['size'] })
 

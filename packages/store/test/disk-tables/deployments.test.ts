@@ -1,12 +1,12 @@
+// Virtual time.
 import { cpSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { z } from 'zod'
 import { RowCodec } from '../../src/disk-tables/row-codec.ts'
-import { command, event, table } from '../../src/index.ts'
+import { command, event, openStore, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { observed, tableFilesIn } from './catalogue.ts'
-import { openStore } from '../support/patient.ts'
 
 const fields = { id: z.int(), tier: z.enum(['hot', 'cold']), size: z.int().optional(), name: z.string() }
 

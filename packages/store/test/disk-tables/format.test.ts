@@ -1,9 +1,10 @@
+// Virtual time.
 import { cpSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
+import { openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { catalogue, observed, rowsOf } from './catalogue.ts'
-import { openStore } from '../support/patient.ts'
 
 for (const version of [1, 2, 3])
   t.test(`table files of version ${version} are resumed, with their indexes and deletions`, async (t) => {

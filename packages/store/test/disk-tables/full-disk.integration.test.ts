@@ -1,13 +1,13 @@
+// Virtual time.
 import { statfsSync } from 'node:fs'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
-import { backupStore, projection, restoreStore, table } from '../../src/index.ts'
+import { backupStore, openStore, projection, restoreStore, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 import { catalogue, fill, observed, rowsOf } from './catalogue.ts'
-import { openStore } from '../support/patient.ts'
 
 const [onDisk, inMemory] = [catalogue(), catalogue({})]
 const { options } = observed()
@@ -63,7 +63,7 @@ t.test('a purge names a member that cannot write its tables, and ends once it ca
   }
   await t.rejects(nodes.node(3).purge(), incomplete)
   room.restore()
-  await until(() => succeeds(nodes.node(3).purge()), { timeoutMs: 30_000 })
+  await until(() => succeeds(nodes.node(3).purge()))
 })
 
 t.test('a restore fails if its tables do not fit', async (t) => {
@@ -107,7 +107,7 @@ t.test(
       for (let round = 0; round < 20; round++) await grow()
     }, full)
     room.restore()
-    await until(() => succeeds(running.reached(store.offset)), { timeoutMs: 30_000 })
+    await until(() => succeeds(running.reached(store.offset)))
     t.equal(running.image.ids.size, store.image.files.size)
   },
 )

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it measures memory.
 import { cpSync, rmSync } from 'node:fs'
 import { setImmediate, setTimeout } from 'node:timers/promises'
@@ -13,6 +14,7 @@ import {
   localOrdering,
   moveStore,
   openStopped,
+  openStore,
   restoreStore,
   sharedOrdering,
 } from '../../src/index.ts'
@@ -21,7 +23,6 @@ import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
 import { SharedTable } from '../support/shared-table.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 import { catalogue, damage, fill, observed, rowsOf, small, tableFilesIn } from './catalogue.ts'
-import { openStore } from '../support/patient.ts'
 
 const [onDisk, inMemory] = [catalogue(), catalogue({})]
 const open = (definition: Any, options: Any): Promise<Any> => openStore(definition, { ...small, ...options })

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it changes the tuning of every event index.
 import { cpSync, existsSync, readdirSync } from 'node:fs'
 import { systemClock } from '@quorate/base'
@@ -5,12 +6,11 @@ import { seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
 import { openLevelStorage } from '../../src/event-index/key-value/level-storage.ts'
-import { command, event } from '../../src/index.ts'
+import { command, event, openStore } from '../../src/index.ts'
 import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
 import { ledger } from '../support/ledger.ts'
 import { captureWarnings } from '../support/warnings.ts'
 import { flush, openHistory, projectionError, tune, writeNext, wrongAnswers } from './model.ts'
-import { openStore } from '../support/patient.ts'
 
 const dayMs = 86_400_000
 const filesIn = (path: string, kind: string) =>

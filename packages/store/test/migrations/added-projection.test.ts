@@ -1,9 +1,17 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, incompatibilities, outline, sharedOrdering, table } from '../../src/index.ts'
+import {
+  command,
+  event,
+  incompatibilities,
+  openStore,
+  outline,
+  sharedOrdering,
+  table,
+} from '../../src/index.ts'
 import { SharedTable } from '../support/shared-table.ts'
 import { captureWarnings } from '../support/warnings.ts'
-import { openStore } from '../support/patient.ts'
 
 const row = { id: z.int(), n: z.int() }
 const [balances, totals] = [table(1, row, { key: 'id' }), table(3, row, { key: 'id' })]

@@ -1,13 +1,21 @@
+// Virtual time.
 import { PassThrough, Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import t from 'tap'
 import { z } from 'zod'
-import { backupStore, given, incompatibilities, migration, outline, restoreStore } from '../../src/index.ts'
+import {
+  backupStore,
+  given,
+  incompatibilities,
+  migration,
+  openStore,
+  outline,
+  restoreStore,
+} from '../../src/index.ts'
 import { ByteWriter } from '../../src/schema/bytes/byte-writer.ts'
 import { migrateCommand } from '../../src/state-machine/migrations/migrations.ts'
 import { Leader, reloaded } from '../support/leader.ts'
 import { backends, inMemory, type Reopen, version } from '../support/versions.ts'
-import { openStore } from '../support/patient.ts'
 
 const id = z.string()
 const first = {

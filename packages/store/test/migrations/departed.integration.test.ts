@@ -1,9 +1,9 @@
+// Virtual time.
 import { setTimeout } from 'node:timers/promises'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, migration, table } from '../../src/index.ts'
-import { openStore } from '../support/patient.ts'
+import { command, migration, openStore, table } from '../../src/index.ts'
 
 const before = { id: z.string(), visits: z.string() }
 const oldUsers = table(1, before, { key: 'id' })

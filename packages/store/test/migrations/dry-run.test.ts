@@ -1,9 +1,9 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
-import { dryRunUpgrade, migration } from '../../src/index.ts'
+import { dryRunUpgrade, migration, openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { inMemory, version } from '../support/versions.ts'
-import { openStore } from '../support/patient.ts'
 
 const current = version({ age: z.string() })
 const store = await openStore(current, await inMemory()())

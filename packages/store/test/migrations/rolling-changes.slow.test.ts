@@ -1,3 +1,4 @@
+// Virtual time.
 import { PassThrough, Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { until } from '@quorate/testkit'

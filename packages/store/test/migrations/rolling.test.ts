@@ -1,3 +1,4 @@
+// Virtual time.
 import { setTimeout } from 'node:timers/promises'
 import { errorCode } from '@quorate/base'
 import t from 'tap'
@@ -68,7 +69,6 @@ t.test('a migration waits for the last member; until then, a node can be rolled 
       peers,
       logger,
       auditIntervalMs: 20,
-      commandTimeoutMs: 30_000,
     }
     const node = await openStore(definition, options)
     nodes.set(id, node)

@@ -1,11 +1,11 @@
+// Virtual time.
 import assert from 'node:assert/strict'
 import { errorCode } from '@quorate/base'
 import { type SeededRandom, seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
-import { outline } from '../../src/index.ts'
+import { openStore, outline } from '../../src/index.ts'
 import { inMemory, version } from '../support/versions.ts'
-import { openStore } from '../support/patient.ts'
 
 /** Each schema is offered every value, and is written with those that it accepts. */
 const values: readonly unknown[] = [

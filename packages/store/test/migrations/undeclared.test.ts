@@ -1,8 +1,8 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, renamedFrom, table, value } from '../../src/index.ts'
+import { command, event, openStore, renamedFrom, table, value } from '../../src/index.ts'
 import { backends, inMemory, type Reopen, version } from '../support/versions.ts'
-import { openStore } from '../support/patient.ts'
 
 type Version = ReturnType<typeof version>
 

@@ -1,12 +1,19 @@
+// Virtual time.
 import { setTimeout as delay } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { backupStore, command, event, type MemberOptions, restoreStore, table } from '../../src/index.ts'
-import { quick } from '../support/memory-quorum.ts'
+import {
+  backupStore,
+  command,
+  event,
+  type MemberOptions,
+  openStore,
+  restoreStore,
+  table,
+} from '../../src/index.ts'
 import { captureWarnings } from '../support/warnings.ts'
-import { openStore } from '../support/patient.ts'
 
 const rows = table(1, { id: z.string(), v: z.number() }, { key: 'id' })
 const peers = { 1: 'one', 2: 'two', 3: 'three' }
@@ -20,6 +27,9 @@ function application(valueOf: () => number = () => 0) {
   return { rows, Added, add: command({ Added }, Added.fields, (tx, row) => tx.Added(row)) }
 }
 
+const codesOf = (warnings: readonly { code?: string | undefined }[]) =>
+  new Set(warnings.map(({ code }) => code))
+
 /** Opens nodes without a logger. They are closed when the test ends. */
 function cluster(t: Test) {
   const path = t.testdir()
@@ -27,7 +37,7 @@ function cluster(t: Test) {
   const opened: AsyncDisposable[] = []
   const open = async (id: Id, definition = application(), options: Partial<MemberOptions> = {}) => {
     const transport = network.transport(peers[id])
-    const common = { path: `${path}/${id}`, id, peers, transport, raft: quick, auditIntervalMs: 20 }
+    const common = { path: `${path}/${id}`, id, peers, transport, auditIntervalMs: 400 }
     const store = await openStore(definition, { ...common, ...options })
     opened.push(store)
     return store
@@ -56,7 +66,7 @@ t.test('three replicas that all differ are reported after one record, and none s
   await stores[0]!.execute.add({ id: 'a' })
 
   await until(() => counted.size === 3)
-  t.same(new Set(nodes.warnings.map(({ code }) => code)), new Set(['STORE_STATE_MISMATCH']))
+  t.same(codesOf(nodes.warnings), new Set(['STORE_STATE_MISMATCH']))
   for (const store of stores) await store.execute.add({ id: 'b' })
 })
 
@@ -82,7 +92,7 @@ t.test('a healthy cluster reports nothing, and a reopened member has its rows at
   const stores = await Promise.all(ids.map((id) => nodes.open(id)))
   for (let i = 0; i < 50; i++) await stores[0]!.execute.add({ id: `row ${i}` })
   for (const store of stores) await store.barrier()
-  await delay(100)
+  await delay(2_000)
   for (const store of stores.toReversed()) await store.close()
 
   const reopened = await nodes.open(3)
@@ -102,7 +112,7 @@ t.test('nodes that are listed in peers and never became voters say so', async (t
   await nodes.open(3, application(), { autoJoin: true })
 
   await until(() => nodes.warnings.length > 0)
-  await delay(100)
+  await delay(2_000)
   t.match(nodes.warnings, { length: 1, 0: { code: 'STORE_NOT_A_VOTER', message: /node 2 .*autoJoin/ } })
 })
 
@@ -114,8 +124,10 @@ t.test('with waitForPeers, empty nodes wait for a peer that has data instead of 
     nodes.open(2, application(), options),
     nodes.open(3, application(), options),
   ])
-  await delay(20 * quick.electionTimeoutMs)
+  // Twice the wait for an absent voter.
+  await delay(20_000)
   t.equal(two.members.view().leaderId, undefined)
+  t.same(codesOf(nodes.warnings.splice(0)), new Set(['STORE_VOTER_AWAY', 'STORE_NO_LEADER']))
 
   const one = await nodes.open(1, application(), options)
   await until(() => one.members.view().members.filter(({ isVoter }) => isVoter).length === 3)
@@ -128,18 +140,20 @@ t.test('both sides of a split cluster report it', async (t) => {
   await using nodes = cluster(t)
   await nodes.writeAlone()
   const [two] = await Promise.all([nodes.open(2), nodes.open(3)])
+  await until(() => two.members.view().leaderId !== undefined)
   await two.execute.add({ id: 'new' })
+  nodes.warnings.length = 0
   await nodes.open(1)
 
   const hasReported = (id: Id): boolean =>
     nodes.warnings.some(({ message }) => message.includes(`split: node ${id}`))
   await until(() => ids.every(hasReported))
-  t.same(new Set(nodes.warnings.map(({ code }) => code)), new Set(['STORE_CLUSTER_SPLIT']))
+  t.same(codesOf(nodes.warnings), new Set(['STORE_CLUSTER_SPLIT']))
 })
 
 t.test('an observer that has outlived a restore reports the other quorum', async (t) => {
   const [path, network, warnings] = [t.testdir(), memoryNetwork(), captureWarnings(t)]
-  const common = { peers: { 1: 'one' }, raft: quick, auditIntervalMs: 20 }
+  const common = { peers: { 1: 'one' }, auditIntervalMs: 400 }
   const voter = (name: string) => ({
     ...common,
     id: 1,

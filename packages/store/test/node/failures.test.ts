@@ -1,11 +1,18 @@
+// Virtual time.
 import { type Logger, silentLogger } from '@quorate/base'
 import { openMemoryLog } from '@quorate/log/memory'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, localOrdering, type Ordering, StoreError, table } from '../../src/index.ts'
-import { quick } from '../support/memory-quorum.ts'
-import { openStore } from '../support/patient.ts'
+import {
+  command,
+  event,
+  localOrdering,
+  openStore,
+  type Ordering,
+  StoreError,
+  table,
+} from '../../src/index.ts'
 
 const rows = table(1, { id: z.string() }, { key: 'id' })
 
@@ -66,7 +73,7 @@ t.test('a bug in a command names the command, keeps its cause, and is logged on 
   const network = memoryNetwork()
   const logged: { err?: Error; command?: string }[] = []
   const logger: Logger = { ...silentLogger, error: (fields) => void logged.push(fields) }
-  const common = { peers: { 1: 'one' }, raft: quick }
+  const common = { peers: { 1: 'one' } }
   const definition = application(false)
   const transport = network.transport('one')
   await using leader = await openStore(definition, { ...common, path, id: 1, transport, logger })

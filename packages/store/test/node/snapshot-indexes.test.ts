@@ -1,9 +1,9 @@
+// Virtual time.
 import { seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
-import { command, migration, table } from '../../src/index.ts'
+import { command, migration, openStore, table } from '../../src/index.ts'
 import { inMemory } from '../support/versions.ts'
-import { openStore } from '../support/patient.ts'
 
 const fields = { bucket: z.string(), key: z.string(), etag: z.string(), mtime: z.date(), note: z.string() }
 const options = { key: ['bucket', 'key'], index: [['bucket', 'mtime']], unique: ['etag'] } as const

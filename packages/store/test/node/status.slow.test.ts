@@ -1,3 +1,4 @@
+// Virtual time.
 import { rmSync } from 'node:fs'
 import { type Clock, silentLogger, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
@@ -34,7 +35,7 @@ const ann = { user: 'ann', text: 'hello' }
 const codesOf = async (store: Pick<Store<Any>, 'status'>) =>
   (await store.status()).problems.map(({ code }) => code)
 const untilStatus = (store: Any, isMet: (status: Any) => boolean) =>
-  until(async () => isMet(await store.status()), { timeoutMs: 30_000 })
+  until(async () => isMet(await store.status()))
 
 /** The real clock, until a test moves it ahead. */
 function skippingClock(): Clock & { skip(ms: number): void } {
@@ -127,7 +128,6 @@ t.test('a node on a replaced disk is not ready, and says that it does not vote',
       path: `${path}/${id}`,
       id,
       peers,
-      commandTimeoutMs: 30_000,
       logger: silentLogger,
       ...options,
     })
@@ -141,7 +141,7 @@ t.test('a node on a replaced disk is not ready, and says that it does not vote',
   await nodes[2].close()
   rmSync(`${path}/3`, { recursive: true })
   nodes[2] = await open(3, { logger, clock, auditIntervalMs: 20 })
-  await until(() => warned.includes('STORE_NOT_A_VOTER'), { timeoutMs: 30_000 })
+  await until(() => warned.includes('STORE_NOT_A_VOTER'))
   t.match(await nodes[2].status(), { role: 'observer', ready: false, spareVoters: 0 })
   t.equal((await nodes[0].status()).spareVoters, 0)
   await until(async () => (clock.skip(500), (await codesOf(nodes[2])).includes('STORE_NOT_A_VOTER')))
@@ -223,7 +223,7 @@ t.test('a subscription that waits for a new tag is a problem until it ends', asy
   )
   const waits = async () =>
     (await observer.status()).problems.some(({ details }) => details['reason'] === 'tags-missing')
-  await until(async () => (clock.skip(1_000), waits()), { timeoutMs: 30_000 })
+  await until(async () => (clock.skip(1_000), waits()))
   stop.abort()
   t.same(await ended, [])
   await until(async () => !(await waits()))

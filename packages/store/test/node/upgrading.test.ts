@@ -1,10 +1,10 @@
+// Virtual time.
 import { errorCode } from '@quorate/base'
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, table } from '../../src/index.ts'
+import { command, event, openStore, table } from '../../src/index.ts'
 import { MemoryQuorum } from '../support/memory-quorum.ts'
 import { openOn } from '../support/open-on.ts'
-import { openStore } from '../support/patient.ts'
 
 const flags = table(1, { name: z.string(), on: z.boolean() }, { key: 'name' })
 const turn = command({ flags }, flags.fields, (tx, flag) => tx.flags.set(flag))

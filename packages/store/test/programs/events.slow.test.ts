@@ -1,3 +1,4 @@
+// Virtual time.
 import type { Test } from 'tap'
 import t from 'tap'
 import { z } from 'zod'
@@ -13,9 +14,7 @@ function withHistory(
 ) {
   for (const place of places) {
     t.test(`${behaviour}, ${place.name}`, async (t) => {
-      const nodes = await place.nodes(t, (options) =>
-        openStore(ledger, { ...options, history: 'permanent', commandTimeoutMs: 30_000 }),
-      )
+      const nodes = await place.nodes(t, (options) => openStore(ledger, { ...options, history: 'permanent' }))
       try {
         await program(t, nodes)
       } finally {

@@ -1,3 +1,4 @@
+// Virtual time.
 import { z } from 'zod'
 import { command, refuse, table } from '../../src/index.ts'
 import { everywhere } from './everywhere.ts'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { errorCode } from '@quorate/base'
 import t from 'tap'
 import { z } from 'zod'

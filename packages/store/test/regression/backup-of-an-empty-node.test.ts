@@ -1,10 +1,10 @@
+// Virtual time.
 import { existsSync } from 'node:fs'
 import { silentLogger } from '@quorate/base'
 import t from 'tap'
-import { backupStore, exportStore } from '../../src/index.ts'
+import { backupStore, exportStore, openStore } from '../../src/index.ts'
 import { threePlaces } from '../programs/everywhere.ts'
 import { people } from '../support/people.ts'
-import { openStore } from '../support/patient.ts'
 
 const stale = { allowStale: true }
 

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it changes the working directory.
 import { globSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,10 +1,10 @@
+// Virtual time.
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { command, entity, event } from '../../src/index.ts'
+import { command, connectStore, entity, event, openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { threePlaces } from '../programs/everywhere.ts'
-import { connectStore, openStore } from '../support/patient.ts'
 
 const money = { account: z.string(), cents: z.int() }
 const tags = ({ account }: Any) => [`account:${account}`]

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it measures memory.
 import { setImmediate } from 'node:timers/promises'
 import { silentLogger as logger } from '@quorate/base'
@@ -5,11 +6,10 @@ import { freeAddress } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
 import { processHeap } from '../../src/api/open/process-heap.ts'
-import { command, value } from '../../src/index.ts'
+import { command, connectStore, openStore, value } from '../../src/index.ts'
 import { SharedReply } from '../../src/node/leader/pending-command.ts'
 import { Sessions } from '../../src/node/replica/sessions.ts'
 import { Answer } from '../../src/protocol/reply.ts'
-import { connectStore, openStore } from '../support/patient.ts'
 
 const count = value(1, z.int(), 0)
 const definition = {
@@ -25,7 +25,7 @@ async function liveSlabs(): Promise<number> {
 }
 
 t.test('the last result of a closed client keeps no slab of the buffer pool alive', async (t) => {
-  const options = { peers: { 1: await freeAddress() }, logger, commandTimeoutMs: 60_000 }
+  const options = { peers: { 1: await freeAddress() }, logger }
   await using _ = await openStore(definition, { ...options, id: 1, path: t.testdir() })
   const slabsAfter40 = async (name: 'write' | 'look'): Promise<number> => {
     for (let index = 0; index < 40; index++) {

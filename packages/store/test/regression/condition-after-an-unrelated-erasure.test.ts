@@ -1,9 +1,9 @@
+// Virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freeAddress } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
-import { backupStore, command, event, restoreStore } from '../../src/index.ts'
-import { connectStore, openStore } from '../support/patient.ts'
+import { backupStore, command, connectStore, event, openStore, restoreStore } from '../../src/index.ts'
 
 const fields = { order: z.string(), user: z.string(), card: z.string() }
 const tags = ({ order, user }: { order: string; user: string }) => [`order:${order}`, `user:${user}`]

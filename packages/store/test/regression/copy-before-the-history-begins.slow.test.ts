@@ -1,3 +1,4 @@
+// Virtual time.
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { backupStore, moveStore, restoreStore } from '../../src/index.ts'
@@ -7,12 +8,10 @@ import { archived, MemoryBucket } from '../support/archiving.ts'
 import { people } from '../support/people.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 
-// Each new quorum waits for its absent voter before it elects a leader.
-t.jobs = 5
-
 const permanent = { history: 'permanent' } as const
 const textsOf = async (store: Any) =>
   (await Array.fromAsync<Any>(store.events({}))).map(({ data }) => data.text)
+const elected = (store: Any) => until(() => store.members.view().leaderId !== undefined)
 
 /** Two of three voters. Their leader acknowledges an event while it waits 2 s for the third, before it switches the history on. */
 async function newQuorum(t: Test, first: object, second: object = first) {
@@ -20,14 +19,7 @@ async function newQuorum(t: Test, first: object, second: object = first) {
   const open = (id: number, options: object) =>
     nodes.open(id, people, { commandTimeoutMs: 8_000, ...options })
   const [store] = await Promise.all([open(1, first), open(2, second)])
-  await until(
-    () =>
-      store.barrier().then(
-        () => true,
-        () => false,
-      ),
-    { timeoutMs: 60_000 },
-  )
+  await elected(store)
   await store.execute.note({ user: 'ann', text: 'first' })
   return { ...nodes, store, root: `${t.testdirName}/copies` }
 }
@@ -56,6 +48,7 @@ t.test('a store whose history an older member blocks is backed up and moved, wit
   const { open, logged } = await threeNodes(t)
   const root = `${t.testdirName}/copies`
   const [first] = await Promise.all([open(1, people), open(2, people)])
+  await elected(first)
   await first.commands.call(
     announceCommand,
     encodeAnnouncement({ nodeId: 3, outline: '{}' }),

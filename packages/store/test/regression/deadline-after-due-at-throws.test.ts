@@ -1,3 +1,4 @@
+// Virtual time.
 import { silentLogger, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t from 'tap'

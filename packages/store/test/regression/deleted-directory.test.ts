@@ -1,9 +1,10 @@
+// Virtual time.
 import { cpSync, globSync, renameSync, rmSync } from 'node:fs'
 import { silentLogger, systemClock } from '@quorate/base'
 import { within } from '@quorate/base/internal'
 import t from 'tap'
+import { openStore } from '../../src/index.ts'
 import { people } from '../support/people.ts'
-import { openStore } from '../support/patient.ts'
 
 const ann = { user: 'ann', text: 'hello' }
 const losses = {

@@ -1,9 +1,9 @@
+// Virtual time.
 import { inspect } from 'node:util'
 import { freeAddress } from '@quorate/base/testing'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { command, entity, event, given, refuse } from '../../src/index.ts'
-import { connectStore, openStore } from '../support/patient.ts'
+import { command, connectStore, entity, event, given, openStore, refuse } from '../../src/index.ts'
 
 // oxlint-disable-next-line typescript/no-explicit-any
 type Any = any

@@ -1,9 +1,9 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
-import { command, event } from '../../src/index.ts'
+import { command, connectStore, event, openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { threePlaces } from '../programs/everywhere.ts'
-import { connectStore, openStore } from '../support/patient.ts'
 
 function application(kinds: string[], tagsVersion?: number): Any {
   const fields = { user: z.string(), kind: z.enum(kinds) }

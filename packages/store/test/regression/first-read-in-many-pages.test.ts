@@ -1,12 +1,13 @@
+// Virtual time.
 import { manualClock } from '@quorate/base/testing'
 import { silentLogger } from '@quorate/base'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
+import { connectStore, openStore } from '../../src/index.ts'
 import { remotePage } from '../../src/client/events/remote-pages.ts'
 import { Transfer } from '../../src/client/events/transfer.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { sizable } from '../support/notes.ts'
-import { connectStore, openStore } from '../support/patient.ts'
 
 t.test(
   'a first read of 100 KB is one page in three slices, and a longer read begins with a small page',

@@ -1,3 +1,4 @@
+// Virtual time.
 import { randomBytes } from 'node:crypto'
 import { freePort } from '@quorate/base/testing'
 import { SharedLink, startProxy, until } from '@quorate/testkit'

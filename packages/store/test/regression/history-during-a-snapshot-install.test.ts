@@ -1,3 +1,4 @@
+// Virtual time.
 import { closers, silentLogger, systemClock as clock, systemRandom as random } from '@quorate/base'
 import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import { openRaft } from '@quorate/raft'

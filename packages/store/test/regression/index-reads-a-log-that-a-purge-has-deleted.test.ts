@@ -1,12 +1,13 @@
+// Virtual time.
 import { setTimeout } from 'node:timers/promises'
 import { silentLogger } from '@quorate/base'
 import t from 'tap'
+import { openStore } from '../../src/index.ts'
 import { sharedOrdering } from '../../src/backends/shared/shared-ordering.ts'
 import { IndexDamagedError } from '../../src/event-index/storage.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { forgetting, linesOf, people } from '../support/people.ts'
 import { SharedTable } from '../support/shared-table.ts'
-import { openStore } from '../support/patient.ts'
 
 t.test('a process that has yet to apply a purge does not take the deleted log for a lost one', async (t) => {
   const [table, path, errors] = [new SharedTable(() => 0.5), t.testdir(), [] as string[]]

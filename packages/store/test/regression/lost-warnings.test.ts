@@ -1,13 +1,13 @@
+// Virtual time.
 import fs, { readFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
 import { parseStoreOptions } from '../../src/api/open/options.ts'
-import { command, event, projection, sharedOrdering, table, upcast } from '../../src/index.ts'
+import { command, event, openStore, projection, sharedOrdering, table, upcast } from '../../src/index.ts'
 import { SharedTable } from '../support/shared-table.ts'
 import { captureWarnings } from '../support/warnings.ts'
-import { openStore } from '../support/patient.ts'
 
 const history = 'permanent'
 const Noted = event(1, { n: z.int() })

@@ -1,10 +1,10 @@
+// Virtual time.
 // Own process: it checks warnings that a process emits once.
 import t from 'tap'
 import { z } from 'zod'
-import { backupStore, command, given, restoreStore, table } from '../../src/index.ts'
+import { backupStore, command, given, openStore, restoreStore, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { captureWarnings } from '../support/warnings.ts'
-import { openStore } from '../support/patient.ts'
 
 function stored(field: Any, input: Any, value: unknown): unknown {
   const rows = table(1, { id: z.int(), field }, { key: 'id', writes: 'output' })

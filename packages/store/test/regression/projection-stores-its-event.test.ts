@@ -1,8 +1,8 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
-import { command, entity, event, given, projection, table } from '../../src/index.ts'
+import { command, entity, event, given, openStore, projection, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
-import { openStore } from '../support/patient.ts'
 
 const properties = ['offset', 'timeMs', 'type', 'data', 'tags', 'metadata']
 const money = { account: z.string(), cents: z.int() }

@@ -1,9 +1,9 @@
+// Virtual time.
 import { silentLogger } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { command, event } from '../../src/index.ts'
-import { openStore } from '../support/patient.ts'
+import { command, event, openStore } from '../../src/index.ts'
 
 const order = { order: z.string() }
 const Placed = event(1, order)

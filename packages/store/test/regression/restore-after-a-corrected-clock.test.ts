@@ -1,10 +1,11 @@
+// Virtual time.
 import { until } from '@quorate/testkit'
 import t from 'tap'
+import { openStore } from '../../src/index.ts'
 import { headSchema } from '../../src/features/archive/format/documents.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { archived, archiving } from '../support/archiving.ts'
 import { people } from '../support/people.ts'
-import { openStore } from '../support/patient.ts'
 
 const minuteMs = 60_000
 

@@ -1,8 +1,9 @@
+// Virtual time.
 import { silentLogger, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t from 'tap'
+import { openStore } from '../../src/index.ts'
 import { sizable } from '../support/notes.ts'
-import { openStore } from '../support/patient.ts'
 
 t.test("a successful retry counts although its backoff has not ended by the leader's clock", async (t) => {
   const nowMs = Date.now()

@@ -1,11 +1,11 @@
+// Virtual time.
 import { silentLogger, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
-import { command, event } from '../../src/index.ts'
+import { command, event, openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { range } from '../support/ledger.ts'
-import { openStore } from '../support/patient.ts'
 
 function application(tagsVersion: number): Any {
   const tags = ({ id }: Any) => [`id:${id}`, `version:${tagsVersion}`].slice(0, tagsVersion)

@@ -1,3 +1,4 @@
+// Virtual time.
 import { freePort } from '@quorate/base/testing'
 import { startProxy, until } from '@quorate/testkit'
 import t from 'tap'

@@ -1,12 +1,12 @@
+// Virtual time.
 // Own process: it replaces members of `process`.
 import { silentLogger } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
-import { command, value } from '../../src/index.ts'
+import { command, openStore, value } from '../../src/index.ts'
 import { MemoryWatch } from '../../src/node/status/memory-watch.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
-import { openStore } from '../support/patient.ts'
 
 t.test(
   'a node near its memory limit warns, lists no problem, and accepts writes',

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it checks process warnings.
 import { on } from 'node:events'
 import { renameSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { openStore, sharedOrdering } from '../../src/index.ts'
@@ -12,7 +13,7 @@ const reliable = (): number => 0.5
 t.test('the pieces of processes with different spans make one snapshot', async (t) => {
   const table = new SharedTable(reliable)
   const open = (options: object = {}): Promise<Any> =>
-    openStore(people, { commandTimeoutMs: 60_000, ...options, log: sharedOrdering(table.log()) })
+    openStore(people, { ...options, log: sharedOrdering(table.log()) })
   await using store = await open(archiving(t, {}, {}).options)
   await store.execute.describe({ user: 'ann', text: 'row' })
   await archived(store)

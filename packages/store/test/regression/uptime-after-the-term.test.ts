@@ -1,7 +1,7 @@
+// Virtual time.
 import { systemClock } from '@quorate/base'
 import t from 'tap'
-import { command } from '../../src/index.ts'
-import { openStore } from '../support/patient.ts'
+import { command, openStore } from '../../src/index.ts'
 
 t.test('reading at.up after the store has closed starts no timer', async (t) => {
   let timers = 0

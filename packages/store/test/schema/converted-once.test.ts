@@ -1,12 +1,22 @@
+// Virtual time.
 import { isDeepStrictEqual } from 'node:util'
 import t from 'tap'
 import { z } from 'zod'
-import { asInput, asStored, command, event, given, migration, table, value } from '../../src/index.ts'
+import {
+  asInput,
+  asStored,
+  command,
+  event,
+  given,
+  migration,
+  openStore,
+  table,
+  value,
+} from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 import { Leader } from '../support/leader.ts'
 import { inMemory, version } from '../support/versions.ts'
-import { openStore } from '../support/patient.ts'
 
 const cents = z.number().transform((n) => Math.round(n * 100))
 const hashed = z.string().transform((text) => `hash(${text})`)

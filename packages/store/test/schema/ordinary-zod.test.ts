@@ -1,14 +1,25 @@
+// Virtual time.
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import t from 'tap'
 import { z } from 'zod'
-import { again, command, event, given, outline, refuse, table, unset, value } from '../../src/index.ts'
+import {
+  again,
+  command,
+  event,
+  given,
+  openStore,
+  outline,
+  refuse,
+  table,
+  unset,
+  value,
+} from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { PeerSchema } from '../../src/schema/evolution/peer-schema.ts'
 import { ByteWriter } from '../../src/schema/bytes/byte-writer.ts'
 import { Leader, reloaded } from '../support/leader.ts'
-import { openStore } from '../support/patient.ts'
 
 /** A table with one field `v`, and commands that write it. */
 function holding(v: z.ZodType) {

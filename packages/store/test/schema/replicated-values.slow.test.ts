@@ -1,7 +1,9 @@
+// Virtual time.
 import assert from 'node:assert/strict'
 import { PassThrough, Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import * as fc from 'fast-check'
+import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
 import { backupStore, command, openStore, restoreStore, type Store, table } from '../../src/index.ts'
@@ -41,8 +43,9 @@ function assertParsed(store: Store<Any>, where: string): void {
 t.test('leader, follower, reopened store and restored backup hold what schema.parse returned', async (t) => {
   const { path, peers } = await threePlaces(t)
   const open = (id: number): Promise<Store<Any>> =>
-    openStore(definition(), { path: `${path}/${id}`, id, peers, commandTimeoutMs: 30_000 })
+    openStore(definition(), { path: `${path}/${id}`, id, peers })
   const [leader, follower] = await Promise.all([open(1), open(2)])
+  await until(() => leader.members.view().leaderId !== undefined)
   await leader.members.transferLeadership(1)
   await Promise.all(samples.map(({ value }, i) => (follower.execute as Any)[`put${i}`]({ id: 1, v: value })))
   await leader.barrier()

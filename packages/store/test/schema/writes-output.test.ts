@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it checks warnings that a process emits once.
 import { Readable } from 'node:stream'
 import { isDeepStrictEqual } from 'node:util'
@@ -13,6 +14,7 @@ import {
   type Execute,
   given,
   migration,
+  openStore,
   outline,
   table,
   value,
@@ -22,7 +24,6 @@ import { Leader } from '../support/leader.ts'
 import { inMemory } from '../support/versions.ts'
 import { captureWarnings } from '../support/warnings.ts'
 import { anyValue, withoutUndefined } from './arbitrary-schema.ts'
-import { openStore } from '../support/patient.ts'
 
 const writes = 'output'
 const cents = z.number().transform((dollars) => Math.round(dollars * 100))

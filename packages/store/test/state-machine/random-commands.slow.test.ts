@@ -1,11 +1,11 @@
+// Virtual time.
 import { randomInt } from 'node:crypto'
 import { seededRandom } from '@quorate/base/testing'
 import { createMemorySnapshotDirectory, openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, refuse, type Store, table, value } from '../../src/index.ts'
+import { command, event, openStore, refuse, type Store, table, value } from '../../src/index.ts'
 import { localOrdering } from '../../src/backends/local/local-ordering.ts'
-import { openStore } from '../support/patient.ts'
 
 const accounts = table(
   1,

@@ -1,11 +1,10 @@
 import { cpSync } from 'node:fs'
 import { until } from '@quorate/testkit'
 import type { Test } from 'tap'
-import type { Bucket } from '../../src/index.ts'
+import { type Bucket, openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { archived, archiving, MemoryBucket } from './archiving.ts'
 import { people } from './people.ts'
-import { openStore } from './patient.ts'
 
 export const lineageOf = async (store: Any): Promise<string> => (await store.status()).archive.lineage
 

@@ -6,9 +6,6 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import { openLink } from '../../src/backends/raft/link.ts'
 import { RaftOrdering } from '../../src/backends/raft/raft-ordering.ts'
 
-/** Times that suit one process: elections take milliseconds. */
-export const quick = { electionTimeoutMs: 50, fetchTimeoutMs: 200, fetchMaxWaitMs: 20 }
-
 /** Three voters in one process, whose disks are in memory. */
 export class MemoryQuorum {
   readonly #network = memoryNetwork()
@@ -30,16 +27,16 @@ export class MemoryQuorum {
       peers: this.peers,
       listen: this.peers[id],
       transport: this.transport(id),
-      commandTimeoutMs: 30_000,
+      commandTimeoutMs: 4_000,
     }
     const link = await openLink({ ...options, ...ports }, parts)
     const identity = { id, directoryId: `disk ${id}`, clusterId: 'test', voters: [1, 2, 3] }
-    const raft = { ...identity, ...ports, ...quick, log, transport: link.quorum }
+    const raft = { ...identity, ...ports, log, transport: link.quorum }
     return new RaftOrdering({
       raft,
       open: (stateMachine) => openRaft({ ...raft, stateMachine }),
       link,
-      timeoutMs: 30_000,
+      timeoutMs: 4_000,
       release: () => parts.closeAll(),
     })
   }

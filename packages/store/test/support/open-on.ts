@@ -16,7 +16,7 @@ export async function openOn<D extends Definition>(
     clock: systemClock,
     random: systemRandom,
     logger: silentLogger,
-    commandTimeoutMs: 30_000,
+    commandTimeoutMs: 4_000,
     limits: {
       maxPendingCommands: 10_000,
       maxBatchBytes: 1_048_576,

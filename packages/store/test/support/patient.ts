@@ -1,4 +1,4 @@
-/** Stores and clients whose commands do not time out on a busy machine. A test about a timeout or a default uses the plain functions. */
+/** Stores and clients for tests on the real clock, whose commands must not time out on a busy machine. */
 import {
   connectStore as connectPlainly,
   openStore as openPlainly,

@@ -2,10 +2,17 @@ import { closers, silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import type { Test } from 'tap'
 import { z } from 'zod'
-import { command, scope, type Store, type StoreClient, table } from '../../src/index.ts'
+import {
+  command,
+  connectStore,
+  openStore,
+  scope,
+  type Store,
+  type StoreClient,
+  table,
+} from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import type { Complete, Definition } from '../../src/schema/definition/parts.ts'
-import { connectStore, openStore } from './patient.ts'
 
 const shards = table(1, { id: z.int(), owner: z.string() }, { key: 'id' })
 const fields = { worker: z.string(), unit: z.int(), note: z.string() }
@@ -54,7 +61,7 @@ export async function served<D extends Definition>(
   const listen = await freeAddress()
   const open = async (current: Any, more: object = {}): Promise<Any> => {
     const common = { path: `${path}/store`, clientListeners: [{ listen }], logger: silentLogger }
-    return opened.add(await openStore(current, { ...common, commandTimeoutMs: 30_000, ...options, ...more }))
+    return opened.add(await openStore(current, { ...common, ...options, ...more }))
   }
   const connect = <C extends Definition>(own: C & Complete<C>, more: object = {}): StoreClient<C> =>
     opened.add(connectStore<C>(own, { peers: [listen], logger: silentLogger, ...more }))

@@ -22,7 +22,6 @@ export async function threeNodes(t: Test) {
       id,
       peers,
       logger,
-      commandTimeoutMs: 30_000,
       ...options,
     })
     nodes.set(id, node)
@@ -51,7 +50,6 @@ export async function threeNodes(t: Test) {
       return node
     },
     /** Waits until a code has been logged. */
-    reported: (code: string) =>
-      until(() => logged.some((entry) => entry.code === code), { timeoutMs: 30_000 }),
+    reported: (code: string) => until(() => logged.some((entry) => entry.code === code)),
   }
 }

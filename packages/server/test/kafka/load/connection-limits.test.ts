@@ -1,3 +1,4 @@
+// Virtual time.
 import { connect } from 'node:net'
 import { ConfigOperation, ConfigResource } from '@quorate/controller'
 import { ApiVersions, IncrementalAlterConfigs } from '@quorate/kafka-protocol/messages'
@@ -69,7 +70,7 @@ t.test('connections beyond the creation rate are delayed', async (t) => {
   await set('', 'max.connection.creation.rate', '20')
   const startMs = performance.now()
   t.equal(await served(30), 30)
-  t.ok(performance.now() - startMs >= 490, 'a busy machine can only make it slower')
+  t.ok(performance.now() - startMs >= 490)
 })
 
 t.test('server.properties sets the limits and the memory budget', async (t) => {

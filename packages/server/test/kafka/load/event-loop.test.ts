@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it replaces functions of built-in modules.
 import { syncBuiltinESMExports } from 'node:module'
 import zlib from 'node:zlib'

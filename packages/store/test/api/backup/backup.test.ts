@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it replaces members of `process`.
 import { createReadStream } from 'node:fs'
 import { readdir, readFile, stat } from 'node:fs/promises'
@@ -14,14 +15,13 @@ import {
   exportBackup,
   exportStore,
   localOrdering,
+  openStore,
   restoreStore,
   table,
   value,
   verifyBackup,
 } from '../../../src/index.ts'
 import { bank, bytesOf, openBank } from '../../support/bank.ts'
-import { quick } from '../../support/memory-quorum.ts'
-import { openStore } from '../../support/patient.ts'
 
 const inMemory = async () => ({ log: localOrdering({ log: await openMemoryLog() }) })
 
@@ -30,7 +30,7 @@ t.test(
   async (t) => {
     const path = t.testdir()
     const network = memoryNetwork()
-    const common = { peers: { 1: 'one' }, raft: quick, clusterId: 'bank' }
+    const common = { peers: { 1: 'one' }, clusterId: 'bank' }
     await using leader = await openStore(bank, {
       ...common,
       id: 1,

@@ -1,3 +1,4 @@
+// Virtual time.
 import { cp } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { systemClock } from '@quorate/base'
@@ -8,15 +9,14 @@ import { setRecoveryMarker } from '../../../src/api/open/recovery-marker.ts'
 import {
   advanceStore,
   localOrdering,
+  openStore,
   recoverStore,
   restoreStore,
   sharedOrdering,
   type Store,
 } from '../../../src/index.ts'
 import { bank, bytesOf, openBank } from '../../support/bank.ts'
-import { quick } from '../../support/memory-quorum.ts'
 import { SharedTable } from '../../support/shared-table.ts'
-import { openStore } from '../../support/patient.ts'
 
 const source = await openBank(20_000)
 const bytes = await bytesOf(source)
@@ -119,7 +119,7 @@ t.test('a recovery moves the offset past what the lost majority had, once', asyn
   const network = memoryNetwork()
   const peers = { 1: 'one', 2: 'two', 3: 'three' }
   const open = (id: 1 | 2 | 3, directory = `${path}/${id}`) =>
-    openStore(bank, { path: directory, id, peers, raft: quick, transport: network.transport(peers[id]) })
+    openStore(bank, { path: directory, id, peers, transport: network.transport(peers[id]) })
   const [one, two, three] = await Promise.all([open(1), open(2), open(3)])
   await one.execute.open({ count: 2 })
   await one.execute.transfer({ from: 0, to: 1 })

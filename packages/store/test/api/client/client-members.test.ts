@@ -1,4 +1,4 @@
-import { eventually } from '@quorate/testkit'
+// Virtual time.
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
@@ -7,8 +7,6 @@ import { command, connectStore, type MemberOptions, openStore, table } from '../
 const users = table(1, { id: z.int(), name: z.string() }, { key: 'id' })
 const rename = command({ users }, users.fields, (tx, user) => tx.users.set(user))
 const definition = { users, rename }
-/** Leaders are to change when they are told to, and not because the machine is busy. */
-const calm = { electionTimeoutMs: 300, fetchTimeoutMs: 2_000, fetchMaxWaitMs: 50 }
 const peers = { 1: 'one', 2: 'two', 3: 'three' }
 
 t.test('a client adds a voter, removes another, and transfers leadership to the new one', async (t) => {
@@ -20,19 +18,15 @@ t.test('a client adds a voter, removes another, and transfers leadership to the 
       id,
       peers,
       transport: network.transport(`node ${id}`),
-      raft: calm,
       ...more,
     })
   const nodes = await Promise.all([open(1), open(2), open(3)])
-  const patient = { peers, transport: network.transport('client'), commandTimeoutMs: 60_000 }
-  await using client = connectStore(definition, patient)
+  await using client = connectStore(definition, { peers, transport: network.transport('client') })
   t.same(
     (await client.members.list()).map(({ id, isVoter }) => [id, isVoter]),
     [1, 2, 3].map((id) => [id, true]),
   )
-  const hurried = { peers, transport: network.transport('hurried'), commandTimeoutMs: 500 }
-  await using early = connectStore(definition, hurried)
-  await t.rejects(early.members.add(4, 'four'), { code: 'STORE_MEMBERS_REFUSED', message: /start it first/ })
+  await t.rejects(client.members.add(4, 'four'), { code: 'STORE_MEMBERS_REFUSED', message: /start it first/ })
 
   const four = await open(4, { start: 'join', listen: 'four' })
   t.teardown(() => Promise.all([...nodes, four].map((node) => node.close())))
@@ -43,18 +37,15 @@ t.test('a client adds a voter, removes another, and transfers leadership to the 
     (await voters()).map(({ id }) => id),
     [1, 3, 4],
   )
-  // On a busy machine the next successor starts an election too, and may depose node 4.
-  await eventually(
-    'node 4 leads',
-    async () => (await client.members.transferLeadership(4)) === 4 && (await voters())[2]!.isLeader,
-  )
+  t.equal(await client.members.transferLeadership(4), 4)
+  t.ok((await voters())[2]!.isLeader)
   await t.rejects(client.members.remove(2), { code: 'STORE_MEMBERS_REFUSED' })
   await client.execute.rename({ id: 1, name: 'ann' })
 })
 
 t.test('a closed client sends no more membership requests', async (t) => {
   const transport = memoryNetwork().transport('client')
-  const client = connectStore(definition, { peers, transport, commandTimeoutMs: 10_000 })
+  const client = connectStore(definition, { peers, transport })
   const asked = client.members.list()
   asked.catch(() => undefined)
   await client.close()

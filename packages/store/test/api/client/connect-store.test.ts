@@ -1,8 +1,8 @@
+// Virtual time.
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { command, connectStore, openStore, refuse, table } from '../../../src/index.ts'
-import { quick } from '../../support/memory-quorum.ts'
 
 const counters = table(1, { name: z.string(), value: z.int() }, { key: 'name' })
 const add = command({ counters }, { name: z.string(), by: z.int() }, (tx, { name, by }) => {
@@ -25,7 +25,6 @@ t.test('a client calls commands, reads the latest state, and survives the loss o
         id,
         peers,
         transport: network.transport(peers[id]),
-        raft: quick,
       }),
     ),
   )
@@ -48,7 +47,7 @@ t.test('a client calls commands, reads the latest state, and survives the loss o
 
 t.test('a client that finds no node fails in time, and a closed one immediately', async (t) => {
   const transport = memoryNetwork().transport('client')
-  await using client = connectStore(definition, { peers, transport, commandTimeoutMs: 100 })
+  await using client = connectStore(definition, { peers, transport })
   await t.rejects(client.execute.read({ name: 'a' }), { code: 'STORE_NO_LEADER' })
   const waiting = client.execute.read({ name: 'a' })
   waiting.catch(() => undefined)
@@ -68,7 +67,6 @@ t.test('a client stays with the configured cluster, or with the first one that i
       peers: { 1: clusterId },
       clusterId,
       transport,
-      raft: quick,
     })
   await using first = await open('first')
   await using second = await open('second')

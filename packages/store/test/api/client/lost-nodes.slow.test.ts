@@ -1,3 +1,4 @@
+// Virtual time.
 import { sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import { RpcError, TransportError } from '@quorate/transport'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { silentLogger } from '@quorate/base'
 import { eventually } from '@quorate/testkit'
@@ -38,7 +39,7 @@ async function withoutPeer(t: Test) {
   }
   const [peer] = await Promise.all([open(1), open(2), open(3)])
   await peer.execute.put({ id: 0, text: '' })
-  const options = { transport: transportOf('client'), logger: silentLogger, commandTimeoutMs: 20_000 }
+  const options = { transport: transportOf('client'), logger: silentLogger }
   const client = connectStore(definition, { peers: ['n1'], ...options })
   t.teardown(() => client.close())
   await client.execute.put({ id: 0, text: '' })

@@ -1,3 +1,4 @@
+// Virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
@@ -6,7 +7,6 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { backupStore, connectStore, moveStore, openStore, restoreStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
-import { quick } from '../../support/memory-quorum.ts'
 import { idsOf, range, sizable } from '../../support/notes.ts'
 
 function site(t: Test) {
@@ -22,12 +22,11 @@ function site(t: Test) {
     id,
     peers,
     transport: network.transport(`n${id}`),
-    raft: quick,
   })
   const warnings: string[] = []
   const logger = { ...silentLogger, warn: ({ code }: Any) => void warnings.push(code) }
   const connect = (peers: string[]) =>
-    connectStore(sizable, { peers, transport: network.transport('client'), logger, commandTimeoutMs: 20_000 })
+    connectStore(sizable, { peers, transport: network.transport('client'), logger })
   const single = {
     'one voter': () => voter(1, { 1: 'n1' }),
     'a client listener': () => ({ ...voter(1, { 1: 'inner' }), clientListeners: [{ listen: 'n1' }] }),
@@ -104,7 +103,7 @@ t.test('a client stays silent when its store grows into a quorum', async (t) => 
 t.test('a client follows a restore, although an observer of the lost quorum responds', async (t) => {
   const { path, network, options, connect, single } = site(t)
   await using first = await openStore(sizable, options('first', single['one voter']()))
-  const observing = { peers: { 1: 'n1' }, transport: network.transport('n2'), raft: quick }
+  const observing = { peers: { 1: 'n1' }, transport: network.transport('n2') }
   await using observer = await openStore(
     sizable,
     options('observer', { ...observing, clientListeners: [{ listen: 'n2' }] }),

@@ -1,9 +1,9 @@
-import { eventually } from '@quorate/testkit'
+// Virtual time.
+import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { command, connectStore, openStore, table } from '../../../src/index.ts'
-import { quick } from '../../support/memory-quorum.ts'
 
 const users = table(1, { id: z.int(), name: z.string() }, { key: 'id' })
 const add = command({ users }, users.fields, (tx, user) => tx.users.set(user))
@@ -22,20 +22,17 @@ t.test(
         id,
         peers,
         transport: network.transport(peers[id]),
-        // A transfer must end within three election timeouts, and its election syncs files.
-        raft: { ...quick, electionTimeoutMs: 300, fetchTimeoutMs: 600 },
       })
     const nodes = await Promise.all([open(0), open(1), open(2)])
     await nodes[0].execute.add({ id: 7, name: 'ann' })
     // Who stays has to have heard another leader.
-    await eventually('node 0 leads', async () => (await nodes[0].members.transferLeadership(0)) === 0)
+    await nodes[0].members.transferLeadership(0)
     for (const node of nodes) await node.barrier()
 
     const transport = network.transport('client')
     await using client = connectStore(definition, {
       peers: ['nobody', 'two'],
       transport,
-      commandTimeoutMs: 300,
     })
     const { leaderId, members } = await client.view()
     t.same(
@@ -47,13 +44,8 @@ t.test(
     await nodes[1].close()
     t.equal(await client.read.find({ id: 7 }), 'ann')
     await t.rejects(client.read.add({ id: 8, name: 'bob' }), { code: 'STORE_READ_ONLY' })
-    let view = await client.view('two')
-    while (view.leaderId !== undefined) {
-      // Messages alone would leave timers no turn.
-      await new Promise(setImmediate)
-      view = await client.view('two')
-    }
-    const { nodeId, leaderSilentMs = -1 } = view
+    await until(async () => (await client.view('two')).leaderId === undefined)
+    const { nodeId, leaderSilentMs = -1 } = await client.view('two')
     t.equal(nodeId, 2)
     t.ok(leaderSilentMs >= 0)
     t.equal(nodes[2].image.users.size, 1)
@@ -85,7 +77,6 @@ t.test(
       peers: { 1: 'one' },
       clusterId: 'here',
       transport: network.transport('one'),
-      raft: quick,
     })
     await node.execute.add({ id: 7, name: 'ann' })
     const follow = (clusterId: string, listen: string) =>
@@ -95,9 +86,6 @@ t.test(
         listen,
         handlers: [handle(greet, () => ({ text: 'hello' }))],
         transport: network.transport(listen),
-        // A transfer must end within three election timeouts, and its election syncs files.
-        raft: { ...quick, electionTimeoutMs: 300, fetchTimeoutMs: 600 },
-        commandTimeoutMs: 300,
       })
     await using follower = await follow('here', 'follower')
     await follower.barrier()

@@ -1,8 +1,8 @@
+// Virtual time.
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { command, connectStore, openStore, table } from '../../../src/index.ts'
-import { quick } from '../../support/memory-quorum.ts'
 
 const counters = table(1, { name: z.string(), value: z.int() }, { key: 'name' })
 const add = command({ counters }, { name: z.string(), by: z.int() }, (tx, { name, by }) => {
@@ -25,7 +25,6 @@ t.test(
           id,
           peers,
           transport: network.transport(peers[id]),
-          raft: quick,
         }),
       ),
     )

@@ -1,18 +1,19 @@
+// Virtual time.
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { connectStore, openStore } from '../../../src/index.ts'
 import { copyBackup, runningSource } from '../../../src/internal.ts'
 import { idsOf, range, sizable } from '../../support/notes.ts'
 
-/** With a timeout of one second, this is 80 KB/s at the default timeout. A page of 1 MiB takes three timeouts. */
-const bytesPerSecond = 320_000
+/** A page of 1 MiB takes three timeouts. */
+const bytesPerSecond = 80_000
 const peers = { 1: 'one' }
 
 t.test('events and backups arrive on a link that carries no whole page in time', async (t) => {
   const path = t.testdir()
   const network = memoryNetwork({ bytesPerSecond })
-  const on = (host: string) => ({ peers, transport: network.transport(host), commandTimeoutMs: 1_000 })
-  const own = { path: `${path}/1`, id: 1, history: 'permanent', commandTimeoutMs: 20_000 } as const
+  const on = (host: string) => ({ peers, transport: network.transport(host) })
+  const own = { path: `${path}/1`, id: 1, history: 'permanent' } as const
   await using store = await openStore(sizable, { ...on('one'), ...own })
   await store.execute.say({ count: 100, bytes: 5_000 })
   await store.execute.say({ from: 100, bytes: 500_000 })

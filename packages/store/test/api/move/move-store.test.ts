@@ -1,11 +1,11 @@
+// Virtual time.
 import { openMemoryLog } from '@quorate/log/memory'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, copyStore, localOrdering, type Store, table } from '../../../src/index.ts'
+import { command, copyStore, localOrdering, openStore, type Store, table } from '../../../src/index.ts'
 import { sharedOrdering } from '../../../src/backends/shared/shared-ordering.ts'
 import { SharedTable } from '../../support/shared-table.ts'
-import { openStore } from '../../support/patient.ts'
 
 const counters = table(1, { name: z.string(), count: z.int() }, { key: 'name' })
 const add = command({ counters }, { name: z.string() }, (tx, { name }) => {

@@ -1,3 +1,4 @@
+// Virtual time.
 import { cpSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs'
 import { closers, errorCode, silentLogger, sleep, systemClock } from '@quorate/base'
 import { eventually, until } from '@quorate/testkit'
@@ -27,7 +28,6 @@ const raise = command({ flags, Raised }, flags.fields, (tx, flag) => {
 const definition = { flags, Raised, raise }
 type Flags = Store<typeof definition>
 
-const raft = { electionTimeoutMs: 100, fetchTimeoutMs: 400, fetchMaxWaitMs: 40 }
 const peers = { 1: 'node-1', 2: 'node-2' }
 const reset = { onRestore: 'reset' } as const
 const namesIn = ({ image }: Pick<Flags, 'image'>): string => [...image.flags].map(({ name }) => name).join()
@@ -47,7 +47,6 @@ async function setUp(t: Test, common: object = {}) {
     const logger = { ...silentLogger, warn: log, error: log }
     return {
       peers,
-      raft,
       logger,
       auditIntervalMs: 200,
       transport: network.transport(name),
@@ -232,7 +231,7 @@ t.test('each reset keeps a directory of its own, also behind a symbolic link', a
 })
 
 t.test('subscriptions, projections, consumers and pending commands end with the reset', async (t) => {
-  const cluster = await setUp(t, { history: 'permanent', commandTimeoutMs: 20_000 })
+  const cluster = await setUp(t, { history: 'permanent' })
   const observer = await cluster.observer({ ...reset, path: `${cluster.root}/observer` })
   const seen = table(1, { name: z.string() }, { key: 'name' })
   const view = projection(

@@ -1,8 +1,8 @@
+// Virtual time.
 import { readdir } from 'node:fs/promises'
 import t from 'tap'
 import { z } from 'zod'
-import { command, openStopped, table } from '../../../src/index.ts'
-import { openStore } from '../../support/patient.ts'
+import { command, openStopped, openStore, table } from '../../../src/index.ts'
 
 const counters = table(1, { name: z.string(), value: z.int() }, { key: 'name' })
 const set = command({ counters }, counters.fields, (tx, counter) => tx.counters.set(counter))

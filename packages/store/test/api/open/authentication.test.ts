@@ -1,3 +1,4 @@
+// Virtual time.
 import { scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
@@ -42,6 +43,6 @@ t.test('nodes that require authentication form a store, and serve no other calle
   const transport = network.transport('client')
   await using alice = connectStore(definition, { peers, transport, credentials: login('alice') })
   await alice.execute.write({ name: 'first' })
-  await using stranger = connectStore(definition, { peers, transport, commandTimeoutMs: 200 })
+  await using stranger = connectStore(definition, { peers, transport })
   await t.rejects(stranger.execute.write({ name: 'second' }), { code: 'STORE_NO_LEADER' })
 })

@@ -1,10 +1,10 @@
+// Virtual time.
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { createLog } from '@quorate/log'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { command, createStore, table } from '../../../src/index.ts'
-import { openStore } from '../../support/patient.ts'
+import { command, createStore, openStore, table } from '../../../src/index.ts'
 
 const rows = table(1, { id: z.string() }, { key: 'id' })
 const definition = { rows, put: command({ rows }, rows.fields, (tx, row) => tx.rows.set(row)) }

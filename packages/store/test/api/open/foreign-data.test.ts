@@ -1,10 +1,10 @@
+// Virtual time.
 import { cp, readdir } from 'node:fs/promises'
 import { createLog } from '@quorate/log'
 import t from 'tap'
 import { z } from 'zod'
-import { command, createStore, table } from '../../../src/index.ts'
+import { command, createStore, openStore, table } from '../../../src/index.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { openStore } from '../../support/patient.ts'
 
 const rows = table(1, { id: z.string() }, { key: 'id' })
 const definition = { rows, put: command({ rows }, rows.fields, (tx, row) => tx.rows.set(row)) }

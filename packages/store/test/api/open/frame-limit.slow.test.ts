@@ -1,13 +1,13 @@
+// Virtual time.
 import assert from 'node:assert'
 import { sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
-import { backupStore, moveStore, restoreStore } from '../../../src/index.ts'
+import { backupStore, connectStore, moveStore, openStore, restoreStore } from '../../../src/index.ts'
 import { copyBackup, runningSource } from '../../../src/internal.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { idsOf, range, sizable } from '../../support/notes.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
 
 const maxFrameBytes = 262_144
 const peers = { 1: 'one' }
@@ -26,15 +26,13 @@ async function cluster(t: Test) {
   const path = t.testdir()
   const network = memoryNetwork({ maxFrameBytes })
   const wide = memoryNetwork().transport()
-  const on = (host: string) => ({ peers, transport: network.transport(host), commandTimeoutMs: 20_000 })
+  const on = (host: string) => ({ peers, transport: network.transport(host) })
   const leader = kept(await openStore(sizable, { ...on('one'), path: `${path}/1`, id: 1, history }))
   const clientListeners = [{ listen: 'wide', transport: wide }]
   const observer = kept(await openStore(sizable, { ...on('two'), path: `${path}/2`, clientListeners }))
   const diskless = kept(await openStore(sizable, on('three')))
   const client = kept(connectStore(sizable, on('client')))
-  const wideClient = kept(
-    connectStore(sizable, { peers: ['wide'], transport: wide, commandTimeoutMs: 20_000 }),
-  )
+  const wideClient = kept(connectStore(sizable, { peers: ['wide'], transport: wide }))
   await client.execute.say({ bytes: 0, count: 0 }, { idempotencyKey: 'the history is on' })
   const { term } = leader.members.view()
   const assertUndisturbed = async (): Promise<void> => {

@@ -1,9 +1,10 @@
+// Virtual time.
 import { createLog, openLog } from '@quorate/log'
 import t from 'tap'
+import { openStore } from '../../../src/index.ts'
 import { startOfLast } from '../../../src/api/open/keep-history.ts'
 import { threePlaces } from '../../programs/everywhere.ts'
 import { ledger } from '../../support/ledger.ts'
-import { openStore } from '../../support/patient.ts'
 
 const money = { account: 'ann', cents: 1 }
 

@@ -1,8 +1,8 @@
+// Virtual time.
 import { globSync } from 'node:fs'
 import t from 'tap'
 import { z } from 'zod'
-import { command, table } from '../../../src/index.ts'
-import { openStore } from '../../support/patient.ts'
+import { command, openStore, table } from '../../../src/index.ts'
 
 const rows = table(1, { id: z.int() }, { key: 'id' })
 const definition = { rows, put: command({ rows }, rows.fields, (tx, row) => tx.rows.set(row)) }

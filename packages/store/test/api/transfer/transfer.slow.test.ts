@@ -1,15 +1,15 @@
+// Virtual time.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { fromJson } from '../../../src/api/transfer/event-json.ts'
 import { parseTime } from '../../../src/api/transfer/parse-time.ts'
-import { command, event, exportEvents, importEvents, table } from '../../../src/index.ts'
+import { command, event, exportEvents, importEvents, openStore, table } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
-import { openStore } from '../../support/patient.ts'
 
-const permanent = { history: 'permanent', commandTimeoutMs: 60_000 } as const
+const permanent = { history: 'permanent' } as const
 const startMs = Date.UTC(2020, 0, 1)
 const lineOf = (cents: number, more: object = {}) =>
   JSON.stringify({

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it counts the promises of the process.
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it installs global OpenTelemetry providers.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { tracingChannel } from 'node:diagnostics_channel'
@@ -13,12 +14,20 @@ import { until } from '@quorate/testkit'
 import { RpcError } from '@quorate/transport'
 import t from 'tap'
 import { z } from 'zod'
-import { command, type CommandTrace, entity, event, openTelemetryTraces, refuse } from '../../../src/index.ts'
+import {
+  command,
+  type CommandTrace,
+  connectStore,
+  entity,
+  event,
+  openStore,
+  openTelemetryTraces,
+  refuse,
+} from '../../../src/index.ts'
 import { answerForwarded, Forwarder } from '../../../src/client/calls/forwarder.ts'
 import { replyOf } from '../../../src/protocol/reply.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
 
 const block = (ms: number) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 const ofOrder = ({ order }: { order: string }) => [`order:${order}`]
@@ -26,7 +35,7 @@ const Ordered = event(1, { order: z.string() }, { tags: ofOrder, tagsVersion: 1 
 const Mailed = event(2, { order: z.string() })
 const slowCount = entity(
   { Ordered },
-  { tags: ofOrder, initial: 0, evolve: { Ordered: (count) => (block(120), count + 1) } },
+  { tags: ofOrder, initial: 0, evolve: { Ordered: (count) => (block(3), count + 1) } },
 )
 const shop = {
   Ordered,
@@ -79,7 +88,8 @@ t.test('three nodes', async (t) => {
   const slow = (id: number, name: string) => logs[id]!.lines.filter((line) => line.command === name)
 
   await t.test('a slow command is logged once, with where its time went', async (t) => {
-    await nodes.node(1).execute.order({ order: 'old' })
+    // More events than a command reads while it executes.
+    await Promise.all(Array.from({ length: 40 }, () => nodes.node(1).execute.order({ order: 'old' })))
     await nodes.node(1).execute.count({ order: 'old' })
     await nodes.node(1).execute.think({ ms: 600 })
     const [[loading], [thinking]] = [slow(1, 'count'), slow(1, 'think')]
@@ -90,7 +100,7 @@ t.test('three nodes', async (t) => {
     t.ok(Math.abs(thinking.totalMs - thinking.waitingMs - thinking.executingMs - thinking.committingMs) <= 2)
     t.same([thinking.level, slow(3, 'think')], ['warn', []])
 
-    await using client = connectStore(shop, { peers: nodes.peers, commandTimeoutMs: 30_000 })
+    await using client = connectStore(shop, { peers: nodes.peers })
     await client.execute.think({ ms: 600 })
     t.match(slow(3, 'think'), [{ level: 'info' }], 'the leader logs for a caller that has no times')
   })
@@ -172,7 +182,6 @@ t.test('the channel has the refusal of `attempt`, and the times on a single node
   await using store = await openStore(shop, {
     path: t.testdir(),
     history: 'permanent',
-    commandTimeoutMs: 30_000,
   })
   const traces: CommandTrace[] = []
   const [{ asyncEnd }, note] = [
@@ -213,7 +222,6 @@ t.test('the time that another command runs counts as waiting, and not as committ
     path: t.testdir(),
     slowCommandMs: 100,
     logger,
-    commandTimeoutMs: 30_000,
   })
   await Promise.all([store.execute.mail({ order: 'a' }), store.execute.think({ ms: 300 })])
   t.ok(lines.find((line) => line.command === 'mail').waitingMs >= 299)

@@ -1,3 +1,4 @@
+// Virtual time.
 import { silentLogger, sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import { scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
@@ -5,7 +6,6 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { connectStore, openStore, type StoreAuthorization } from '../../../src/index.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
-import { quick } from '../../support/memory-quorum.ts'
 
 const ann = { tags: ['account:ann'] }
 
@@ -18,15 +18,12 @@ t.test('a client reads, appends and subscribes while every node restarts', async
       path: `${path}/${id}`,
       transport: network.transport(`node ${id}`),
       history: 'permanent',
-      raft: quick,
-      commandTimeoutMs: 30_000,
     })
   const nodes = await Promise.all([1, 2, 3].map(open))
   t.teardown(() => Promise.all(nodes.map((node) => node.close())))
   const client = connectStore(ledger, {
     peers,
     transport: network.transport('client'),
-    commandTimeoutMs: 30_000,
   })
   const seen: number[] = []
   const subscribed = (async () => {

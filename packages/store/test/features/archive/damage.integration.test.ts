@@ -1,3 +1,4 @@
+// Virtual time.
 import { isDeepStrictEqual } from 'node:util'
 import { until } from '@quorate/testkit'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { cpSync } from 'node:fs'
 import { systemClock } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { z } from 'zod'

@@ -1,13 +1,13 @@
+// Virtual time.
 import { randomBytes } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t from 'tap'
-import { describeArchive } from '../../../src/index.ts'
+import { describeArchive, openStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { lineageOf, write } from '../../support/archive-copies.ts'
 import { archived, archiving, contentsOf, MemoryBucket } from '../../support/archiving.ts'
 import { people } from '../../support/people.ts'
-import { openStore } from '../../support/patient.ts'
 
 const dayMs = 86_400_000
 const problemsOf = async (store: Any) =>

@@ -1,3 +1,4 @@
+// Virtual time.
 import t from 'tap'
 import { bucketConformance } from '../../../src/conformance/index.ts'
 import { describeArchive, directoryBucket } from '../../../src/index.ts'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { setImmediate } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { cpSync } from 'node:fs'
 import { until } from '@quorate/testkit'
 import t from 'tap'

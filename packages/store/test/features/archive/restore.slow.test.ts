@@ -1,13 +1,21 @@
+// Virtual time.
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
-import { command, describeArchive, event, migration, moveStore, table } from '../../../src/index.ts'
+import {
+  command,
+  describeArchive,
+  event,
+  migration,
+  moveStore,
+  openStore,
+  table,
+} from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { archived, archiving, contentsOf } from '../../support/archiving.ts'
 import { forgetting, people } from '../../support/people.ts'
-import { openStore } from '../../support/patient.ts'
 
 const note = (user: string, text = 'hello') => ({ user, text })
 

@@ -1,3 +1,4 @@
+// Virtual time.
 import { randomBytes } from 'node:crypto'
 import { openMemoryLog } from '@quorate/log/memory'
 import { until } from '@quorate/testkit'
@@ -5,12 +6,11 @@ import t from 'tap'
 import { unseal } from '../../../src/features/archive/format/envelope.ts'
 import { parseBaseName } from '../../../src/features/archive/format/names.ts'
 import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
-import { describeArchive } from '../../../src/index.ts'
+import { describeArchive, openStore } from '../../../src/index.ts'
 import { readBatch } from '../../../src/protocol/batch-codec.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { archived, archiving, contentsOf, type MemoryBucket } from '../../support/archiving.ts'
 import { forgetting, people } from '../../support/people.ts'
-import { openStore } from '../../support/patient.ts'
 
 const dayMs = 86_400_000
 const codesOf = async (store: Any) => (await store.status()).problems.map(({ code }: Any) => code)
@@ -30,7 +30,7 @@ t.test('an absent bucket is a problem, and the archive catches up without a gap'
   bucket.isAway = true
   await store.execute.note({ user: 'ann', text: 'second' })
   await until(async () => (skip(1_000), (await codesOf(store)).includes('STORE_ARCHIVE_STALLED')))
-  // On a busy machine, the skipped time can overtake the first failed request.
+  // The skipped time can overtake the first failed request.
   await until(async () => (skip(1_000), (await store.status()).problems[0].message.includes('is away')))
   const { archive } = await store.status()
   t.ok(archive.offset === offset && archive.lagMs >= 20_000)

@@ -1,3 +1,4 @@
+// Virtual time.
 import { seededRandom } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'

@@ -1,11 +1,12 @@
+// Virtual time.
 import { isDeepStrictEqual } from 'node:util'
 import { silentLogger } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import t from 'tap'
+import { connectStore } from '../../../src/index.ts'
 import { placed } from '../../support/placed.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
-import { connectStore } from '../../support/patient.ts'
 
 type Rows = Map<string, unknown>
 
@@ -32,7 +33,7 @@ for (const seed of [1, 2])
     const nodes = await threeNodes(t)
     await nodes.openAll(placed)
     const peers = Object.values(nodes.peers)
-    await using writer = connectStore(placed, { peers, commandTimeoutMs: 30_000, logger: silentLogger })
+    await using writer = connectStore(placed, { peers, logger: silentLogger })
     const stop = new AbortController()
     const seen: { readonly offset: number; readonly rows: Rows }[][] = [[], [], []]
     let deltas = 0
@@ -66,7 +67,7 @@ for (const seed of [1, 2])
       if (round % 20 === 0) await nodes.open(1 + below(3), placed)
     }
     await writer.execute.place({ id: 9, owner: 'last' })
-    await until(() => seen.every((states) => states.at(-1)?.rows.has('shards 9')), { timeoutMs: 30_000 })
+    await until(() => seen.every((states) => states.at(-1)?.rows.has('shards 9')))
     stop.abort()
     await Promise.all(following)
 

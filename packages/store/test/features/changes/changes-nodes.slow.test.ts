@@ -1,3 +1,4 @@
+// Virtual time.
 import { closers, silentLogger, systemClock, systemRandom } from '@quorate/base'
 import { startProxy } from '@quorate/testkit'
 import { freeAddress, freePort } from '@quorate/base/testing'
@@ -23,7 +24,6 @@ import { tcp } from '@quorate/transport-tcp'
 import { placed, reading, served } from '../../support/placed.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 
-const raft = { electionTimeoutMs: 300, fetchTimeoutMs: 600 }
 const tables = ['shards'] as const
 const second = { reset: false, rows: { shards: [{ key: 2 }] } }
 
@@ -54,14 +54,13 @@ t.test('a client whose node stops gets a delta from another one, and logs its re
 
 t.test('a client leaves a node that is cut off from the leader', async (t) => {
   const port = await freePort()
-  const own = { id: 1, peers: { 1: `127.0.0.1:${port}` }, raft }
+  const own = { id: 1, peers: { 1: `127.0.0.1:${port}` } }
   const { store, listen, connect } = await served(t, placed, own)
   await using proxy = await startProxy({ host: '127.0.0.1', port })
   const observing = await freeAddress()
   await using _ = await openStore(placed, {
     peers: { 1: `127.0.0.1:${proxy.port}` },
     clientListeners: [{ listen: observing }],
-    raft,
     commandTimeoutMs: 1_000,
     logger: silentLogger,
   })
@@ -88,10 +87,10 @@ t.test('a client leaves a node that goes silent', async (t) => {
 })
 
 t.test("a client of an observer with `onRestore: 'reset'` gets a reset after a restore", async (t) => {
-  const own = { id: 1, peers: { 1: await freeAddress() }, raft }
+  const own = { id: 1, peers: { 1: await freeAddress() } }
   const { path, store, connect } = await served(t, placed, own)
   const listen = await freeAddress()
-  const options = { peers: own.peers, raft, clientListeners: [{ listen }], logger: silentLogger }
+  const options = { peers: own.peers, clientListeners: [{ listen }], logger: silentLogger }
   await using _ = await openStore(placed, { ...options, onRestore: 'reset' })
   await store.execute.place({ id: 1, owner: 'kept' })
   await backupStore(store, `${path}/backup`)

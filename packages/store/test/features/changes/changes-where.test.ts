@@ -1,3 +1,4 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
 import { command, migration, table } from '../../../src/index.ts'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
@@ -5,12 +6,20 @@ import { frameByteLength, type Transport } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import t from 'tap'
 import { z } from 'zod'
-import { backupStore, command, migration, restoreStore, sharedOrdering, table } from '../../../src/index.ts'
+import {
+  backupStore,
+  command,
+  connectStore,
+  migration,
+  openStore,
+  restoreStore,
+  sharedOrdering,
+  table,
+} from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { forgetting, people } from '../../support/people.ts'
 import { placed, reading, served } from '../../support/placed.ts'
 import { SharedTable } from '../../support/shared-table.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
 
 const keysOf = (rows: readonly { readonly key: unknown }[]): string[] =>
   rows.map(({ key }) => String(key)).toSorted()
@@ -190,7 +199,7 @@ t.test('after an erasure, only a client that was following gets the key of the d
 t.test('a node of a shared log serves changes at its `listen` address', async (t) => {
   const log = new SharedTable(() => 0.5)
   const listen = await freeAddress()
-  const options = { logger: silentLogger, commandTimeoutMs: 30_000 }
+  const options = { logger: silentLogger }
   await using writer = await openStore(placed, { ...options, log: sharedOrdering(log.log()) })
   await using _ = await openStore(placed, { ...options, log: sharedOrdering(log.log(), { listen }) })
   await using client = connectStore(placed, { peers: [listen] })

@@ -1,3 +1,4 @@
+// Virtual time.
 import { setTimeout as delay } from 'node:timers/promises'
 import { freeAddress } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
@@ -15,8 +16,7 @@ import { bank } from '../../support/entity-bank.ts'
 import { centsOf, range } from '../../support/ledger.ts'
 import { captureWarnings } from '../../support/warnings.ts'
 
-const patient = { commandTimeoutMs: 60_000 }
-const permanent = { history: 'permanent', ...patient } as const
+const permanent = { history: 'permanent' } as const
 const deposits = { types: ['Deposited'] }
 const quick = { leaseMs: 400, backoffMs: 1 }
 
@@ -28,7 +28,7 @@ async function open(t: Test, count: number, options: object = {}) {
   })
   const [path, peers, warnings] = [t.testdir(), { 1: await freeAddress() }, captureWarnings(t)]
   const node: Any = await openStore(bank, { id: 1, peers, path: `${path}/node`, ...permanent, ...options })
-  const client: Any = connectStore(bank, { peers, ...patient })
+  const client: Any = connectStore(bank, { peers })
   opened.push(client, node)
   await node.execute.depositMany({ account: 'ann', cents: 1, count })
   const withdrawn = () => centsOf(node.events({ types: ['Withdrawn'] }))
@@ -203,7 +203,6 @@ t.test('a position survives a snapshot and a restore, and no reader sees it', as
   await backupStore(node, `${path}/backup`)
   await using restored: Any = await restoreStore(bank, `${path}/backup`, {
     path: `${path}/restored`,
-    ...patient,
   })
   const next = await restored.consume('saga', deposits, relay, quick)
   await until(async () => (await next.status()).position > 2)

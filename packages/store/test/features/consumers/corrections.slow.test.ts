@@ -1,3 +1,4 @@
+// Virtual time.
 import { setTimeout as delay } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t from 'tap'
@@ -16,7 +17,6 @@ t.test(
       openStore(consumed, {
         log: sharedOrdering(table.log()),
         history: 'permanent',
-        commandTimeoutMs: 60_000,
       })
     await using dead = await open()
     await using second = await open()

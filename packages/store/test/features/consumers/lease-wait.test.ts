@@ -1,11 +1,12 @@
+// Virtual time.
 import { cp } from 'node:fs/promises'
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import t from 'tap'
+import { openStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { consumed, deposits, openConsuming } from '../../support/consuming.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { openStore } from '../../support/patient.ts'
 
 const ignore = (): void => undefined
 

@@ -1,3 +1,4 @@
+// Virtual time.
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import type { Any } from '../../../src/schema/definition/any.ts'

@@ -1,13 +1,14 @@
+// Virtual time.
 import { readFileSync } from 'node:fs'
 import { manualClock } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
+import { connectStore } from '../../../src/index.ts'
 import { remoteSurvey } from '../../../src/features/consumers/consumer-reads.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { decodeResult } from '../../../src/state-machine/commands/result.ts'
 import { consumed, deposits, openConsuming } from '../../support/consuming.ts'
-import { connectStore } from '../../support/patient.ts'
 
 const ignore = (): void => undefined
 

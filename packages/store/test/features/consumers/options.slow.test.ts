@@ -1,3 +1,4 @@
+// Virtual time.
 import { setTimeout as delay } from 'node:timers/promises'
 import { systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'

@@ -1,3 +1,4 @@
+// Virtual time.
 import { systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t from 'tap'
@@ -12,7 +13,7 @@ import { captureWarnings } from '../../support/warnings.ts'
 t.test('a backup of version 2 has its deadlines, its pause, its failure and its catch-up', async (t) => {
   captureWarnings(t)
   const file = `${import.meta.dirname}/../../fixtures/system-rows-2/sample.backup`
-  await using store: Any = await restoreStore(consumed, file, { path: t.testdir(), commandTimeoutMs: 60_000 })
+  await using store: Any = await restoreStore(consumed, file, { path: t.testdir() })
   t.match(await store.consumers.list(), [
     { name: 'expiry', state: 'free', position: 0, pending: 3, query: [{ types: ['Deposited'] }] },
     { name: 'mail', state: 'paused', parked: [2], failure: { offset: 2, code: 'E_MAIL' } },
@@ -77,7 +78,6 @@ t.test(
     const file = `${import.meta.dirname}/../../fixtures/system-rows-3/sample.backup`
     await using store: Any = await restoreStore(consumed, file, {
       path: t.testdir(),
-      commandTimeoutMs: 60_000,
     })
     const problems = (await store.status()).problems.filter(
       ({ details }: Any) => details.consumer !== undefined,
@@ -102,7 +102,6 @@ t.test(
     const file = `${import.meta.dirname}/../../fixtures/system-rows-3/failing.backup`
     await using store: Any = await restoreStore(consumed, file, {
       path: t.testdir(),
-      commandTimeoutMs: 60_000,
     })
     t.match((await store.consumers.list())[1], { name: 'mail', failure: { offset: 2 } })
     t.equal(await store.consumers.skip('mail', { position: 0 }), 1)

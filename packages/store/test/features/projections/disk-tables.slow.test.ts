@@ -1,11 +1,11 @@
+// Virtual time.
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, projection, table, value } from '../../../src/index.ts'
+import { command, event, openStore, projection, table, value } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { damage, observed, small, tableFilesIn } from '../../disk-tables/catalogue.ts'
-import { openStore } from '../../support/patient.ts'
 
 const fields = { id: z.int(), name: z.string() }
 const Named = event(1, fields, { tags: ({ id }) => [`user:${id}`] })

@@ -1,11 +1,11 @@
+// Virtual time.
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { projection, table } from '../../../src/index.ts'
+import { openStore, projection, table } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { afterPage } from '../../support/after-page.ts'
 import { forgetting, people } from '../../support/people.ts'
 import { planted, plantedIn } from '../../support/planted-text.ts'
-import { openStore } from '../../support/patient.ts'
 
 /** A row for each note and payment, by offset. */
 function ledger(storage: 'memory' | 'disk', hasHandler: boolean, options: object = {}) {

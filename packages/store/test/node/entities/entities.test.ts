@@ -1,3 +1,4 @@
+// Virtual time.
 import { rmSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import { freeAddress } from '@quorate/base/testing'
@@ -6,9 +7,11 @@ import { z } from 'zod'
 import {
   again,
   command,
+  connectStore,
   entity,
   event,
   given,
+  openStore,
   projection,
   Refusal,
   refuse,
@@ -20,10 +23,9 @@ import { EntityFold } from '../../../src/client/events/entity-fold.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { balance, bank } from '../../support/entity-bank.ts'
 import { range } from '../../support/ledger.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
 
 const { Deposited, Withdrawn } = bank
-const permanent = { history: 'permanent', commandTimeoutMs: 60_000 } as const
+const permanent = { history: 'permanent' } as const
 const ann = { account: 'ann' }
 const tags = ({ account }: { account: string }) => [`account:${account}`]
 
@@ -222,7 +224,7 @@ t.test(
       }
     })
     await using store: Any = await openStore({ ...bank, guess }, { path, id: 1, peers, ...permanent })
-    await using client: Any = connectStore({ ...bank, guess }, { peers, commandTimeoutMs: 60_000 })
+    await using client: Any = connectStore({ ...bank, guess }, { peers })
     for (const caller of [store, client]) {
       const at = (offset: number) => ({ code: 'STORE_EVENT_UNREADABLE', details: { offset } })
       await t.rejects(caller.execute.pay({ ...ann, cents: 1 }), at(4))

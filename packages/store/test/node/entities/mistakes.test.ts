@@ -1,15 +1,15 @@
+// Virtual time.
 // Own process: it checks warnings that a process emits once.
 import { freeAddress } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
-import { command, entity, event, given } from '../../../src/index.ts'
+import { command, connectStore, entity, event, given, openStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { ledger } from '../../support/ledger.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
 
 const { Deposited } = ledger
-const permanent = { history: 'permanent', commandTimeoutMs: 60_000 } as const
+const permanent = { history: 'permanent' } as const
 const tags = ({ account }: Any) => [`account:${account}`]
 const [ann, bob] = [{ account: 'ann' }, { account: 'bob' }]
 const invalid = { code: 'STORE_DEFINITION_INVALID' }
@@ -140,7 +140,7 @@ t.test('given applies the time and the metadata of a record', async (t) => {
 t.test('a slow load lets timers run within a page', async (t) => {
   const peers = { 1: await freeAddress() }
   await using node = await openStore(ledger, { id: 1, peers, path: t.testdir(), ...permanent })
-  await using client = connectStore(ledger, { peers, commandTimeoutMs: 60_000 })
+  await using client = connectStore(ledger, { peers })
   await node.execute.depositMany({ ...ann, cents: 1, count: 20 })
   for (const store of [node, client]) {
     let [inTurn, most] = [0, 0]

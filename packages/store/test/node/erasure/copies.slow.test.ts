@@ -1,15 +1,15 @@
+// Virtual time.
 import { createWriteStream, readdirSync } from 'node:fs'
 import { PassThrough } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { silentLogger } from '@quorate/base'
 import t, { type Test } from 'tap'
 import { nodeOf } from '../../../src/api/node-of.ts'
-import { backupStore, exportEvents, restoreStore } from '../../../src/index.ts'
+import { backupStore, exportEvents, openStore, restoreStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { afterPage } from '../../support/after-page.ts'
 import { forgetting, linesOf, people } from '../../support/people.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
-import { openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 

@@ -1,10 +1,10 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
-import { command, entity } from '../../../src/index.ts'
+import { command, entity, openStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { afterPage } from '../../support/after-page.ts'
 import { forgetting, people } from '../../support/people.ts'
-import { openStore } from '../../support/patient.ts'
 
 let evolved = 0
 const count = (sum: number): number => ((evolved += 1), sum + 1)

@@ -1,3 +1,4 @@
+// Virtual time.
 import { systemClock } from '@quorate/base'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
@@ -5,9 +6,11 @@ import { nodeOf } from '../../../src/api/node-of.ts'
 import {
   backupStore,
   command,
+  connectStore,
   dryRunUpgrade,
   event,
   moveStore,
+  openStore,
   projection,
   restoreStore,
   type Store,
@@ -17,7 +20,6 @@ import {
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { forgetting, lastNotes, linesOf, people, peopleWith } from '../../support/people.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 const ann = { tags: ['user:ann'] }
@@ -252,7 +254,7 @@ t.test('a client erases on every node', async (t) => {
   await fill(nodes.node(1))
   await using observer = await openStore(people, { peers: nodes.peers })
   const view = await observer.project(lastNotes)
-  await using client = connectStore(people, { peers: nodes.peers, commandTimeoutMs: 30_000 })
+  await using client = connectStore(people, { peers: nodes.peers })
   const reader = client.events()
   await reader[Symbol.asyncIterator]().next()
   await client.execute.forget(...forgetting('ann'))

@@ -1,12 +1,12 @@
+// Virtual time.
 import { cpSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { restoreStore } from '../../../src/index.ts'
+import { openStore, restoreStore } from '../../../src/index.ts'
 import { decodeErasure, encodeErasure } from '../../../src/protocol/history/erasure.ts'
 import { decodeRequests, encodeRequests } from '../../../src/protocol/messages/command-messages.ts'
 import { noteRows } from '../../support/erasure-fixture.ts'
 import { linesOf, people } from '../../support/people.ts'
-import { openStore } from '../../support/patient.ts'
 
 // The events of ann were erased and purged before a snapshot, and those of cy after it.
 const first = join(import.meta.dirname, '../../fixtures/erasure-1')

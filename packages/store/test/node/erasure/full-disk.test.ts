@@ -1,11 +1,12 @@
+// Virtual time.
 import { statfsSync } from 'node:fs'
 import { silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
+import { openStore } from '../../../src/index.ts'
 import { DiskGuard } from '../../../src/node/disk-guard.ts'
 import { forgetting, linesOf, people } from '../../support/people.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { openStore } from '../../support/patient.ts'
 
 const full = { code: 'STORE_DISK_FULL' }
 

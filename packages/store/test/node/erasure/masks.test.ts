@@ -1,11 +1,11 @@
+// Virtual time.
 import { sleep, systemClock } from '@quorate/base'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { backupStore, command, event, restoreStore, upcast } from '../../../src/index.ts'
+import { backupStore, command, event, openStore, restoreStore, upcast } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { forgetting, linesOf, people, peopleWith } from '../../support/people.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
-import { openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 const user = z.string()

@@ -1,12 +1,12 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
 import { nodeOf } from '../../../src/api/node-of.ts'
-import { command, refuse } from '../../../src/index.ts'
+import { command, openStore, refuse } from '../../../src/index.ts'
 import { purgedAnswer } from '../../../src/protocol/history/rejection.ts'
 import { decodeResult, encodeResult } from '../../../src/state-machine/commands/result.ts'
 import { forgetting, people } from '../../support/people.ts'
 import { planted, plantedIn } from '../../support/planted-text.ts'
-import { openStore } from '../../support/patient.ts'
 
 const fields = { user: z.string(), cents: z.int(), by: z.record(z.string(), z.int()).default({}) }
 const spend = command({ Paid: people.Paid }, fields, (tx, { user, cents }) =>

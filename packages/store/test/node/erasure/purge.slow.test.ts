@@ -1,19 +1,18 @@
+// Virtual time.
 import { createLog, openLog, openSnapshots } from '@quorate/log'
 import { openMemoryLog } from '@quorate/log/memory'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { nodeOf } from '../../../src/api/node-of.ts'
 import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
-import { moveStore, sharedOrdering } from '../../../src/index.ts'
+import { connectStore, moveStore, openStore, sharedOrdering } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
-import { quick } from '../../support/memory-quorum.ts'
 import { forgetting, lastNotes, linesOf, people } from '../../support/people.ts'
 import { kindsIn, plant, planted, plantedIn } from '../../support/planted-text.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import { captureWarnings } from '../../support/warnings.ts'
 import { readBatch } from '../../../src/protocol/batch-codec.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 const kept = ['1 bob before', '3 nobody 5', '7 bob after', '9']
@@ -132,9 +131,7 @@ t.test('on a shared log, the entries go, and a process that was away replaces it
 
 t.test('a member that is away is named, and purges when it returns', async (t) => {
   const nodes = await threeNodes(t)
-  // An election syncs files, which takes longer than `quick` allows on a busy disk.
-  const raft = { ...quick, electionTimeoutMs: 400, fetchTimeoutMs: 1_000 }
-  const options = { history, commandTimeoutMs: 1_500, raft }
+  const options = { history }
   await nodes.openAll(people, () => options)
   await plant(nodes.node(1))
   await nodes.node(1).close()
@@ -151,8 +148,7 @@ t.test('a member that is away is named, and purges when it returns', async (t) =
 
 t.test('a purge ends although no term lasts for a copy of all receipts', async (t) => {
   const table = new SharedTable(() => 0.5)
-  const open = (): Promise<Any> =>
-    openStore(people, { log: sharedOrdering(table.log()), history, commandTimeoutMs: 60_000 })
+  const open = (): Promise<Any> => openStore(people, { log: sharedOrdering(table.log()), history })
   await using first = await open()
   await using second = await open()
   const note = (number: number) =>

@@ -1,10 +1,11 @@
+// Virtual time.
 import { type Clock, sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t from 'tap'
+import { openStore } from '../../../src/index.ts'
 import { nodeOf } from '../../../src/api/node-of.ts'
 import { range } from '../../support/ledger.ts'
 import { linesOf, people } from '../../support/people.ts'
-import { openStore } from '../../support/patient.ts'
 
 /** The leader looks at its history once a second. Here that takes 20 ms. */
 const clock: Clock = {

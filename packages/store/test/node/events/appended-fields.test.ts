@@ -1,9 +1,9 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
-import { command, event } from '../../../src/index.ts'
+import { command, event, openStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { openStore } from '../../support/patient.ts'
 
 function rides(more: object): Any {
   const Rode = event(1, { ride: z.object({ minutes: z.int(), ...more }) })

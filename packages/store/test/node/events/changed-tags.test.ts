@@ -1,11 +1,20 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
-import { backupStore, command, event, projection, sharedOrdering, upcast } from '../../../src/index.ts'
+import {
+  backupStore,
+  command,
+  connectStore,
+  event,
+  openStore,
+  projection,
+  sharedOrdering,
+  upcast,
+} from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 const offsetsOf = (events: AsyncIterable<Any>) => Array.fromAsync(events, ({ offset }) => offset)
@@ -23,7 +32,7 @@ t.test('a node with other tags does not answer a client as if nothing matched', 
   const next = application(z.string(), { tags: ({ v }: Any) => [`v:${v}`, 'customer:ann'] })
   const leader = await nodes.upgrade(1, next)
   await leader.members.transferLeadership(1)
-  await using client: Any = connectStore(next, { peers: [nodes.peers[3]], commandTimeoutMs: 30_000 })
+  await using client: Any = connectStore(next, { peers: [nodes.peers[3]] })
   for (const v of ['a', 'b', 'c']) await client.execute.place({ v })
   const query = { tags: ['customer:ann'] }
   t.same(await offsetsOf(client.events(query)), [1, 2, 3])

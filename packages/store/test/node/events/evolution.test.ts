@@ -1,10 +1,10 @@
+// Virtual time.
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, projection, sharedOrdering, table, upcast } from '../../../src/index.ts'
+import { command, event, openStore, projection, sharedOrdering, table, upcast } from '../../../src/index.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 const fields = { account: z.string(), cents: z.int() }
@@ -132,7 +132,6 @@ t.test(
       openStore(paying(tags), {
         log: sharedOrdering(shared.log(), { listen: '127.0.0.1:0' }),
         history,
-        commandTimeoutMs: 30_000,
       })
     await using leader = await open(() => [])
     await leader.execute.pay({ account: 'ann', cents: 1 })

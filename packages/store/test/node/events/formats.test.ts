@@ -1,10 +1,10 @@
+// Virtual time.
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemClock } from '@quorate/base'
 import t from 'tap'
-import { restoreStore } from '../../../src/index.ts'
+import { openStore, restoreStore } from '../../../src/index.ts'
 import { ledger } from '../../support/ledger.ts'
-import { openStore } from '../../support/patient.ts'
 
 // The first event was imported, the second has metadata and a key, and a snapshot follows it. Version 3 is that
 // history after its conversion, another snapshot and an event of bob.

@@ -1,11 +1,11 @@
+// Virtual time.
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, type Store } from '../../../src/index.ts'
+import { command, event, openStore, type Store } from '../../../src/index.ts'
 import { range } from '../../support/ledger.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { openStore } from '../../support/patient.ts'
 
 const fields = { tags: z.array(z.string()) }
 const [A, B] = [1, 2].map((id) => event(id, fields, { tags: ({ tags }) => tags }))

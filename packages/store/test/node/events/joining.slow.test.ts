@@ -1,3 +1,4 @@
+// Virtual time.
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { randomBytes } from 'node:crypto'
 import { eventually, until } from '@quorate/testkit'
@@ -7,7 +8,6 @@ import { z } from 'zod'
 import { command, event, migration, openStore, table } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
-import { quick } from '../../support/memory-quorum.ts'
 import { captureWarnings } from '../../support/warnings.ts'
 import { collect } from '../metrics/collect.ts'
 
@@ -20,8 +20,6 @@ async function cluster(t: Test, first: Any, shared: object = {}) {
     await nodes[id - 1]?.close()
     const options = {
       history: 'permanent',
-      raft: quick,
-      commandTimeoutMs: 30_000,
       ...shared,
       ...more,
     } as const

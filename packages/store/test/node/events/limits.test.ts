@@ -1,9 +1,9 @@
+// Virtual time.
 import { systemClock } from '@quorate/base'
 import t from 'tap'
 import { z } from 'zod'
-import { again, command, event, value } from '../../../src/index.ts'
+import { again, command, event, openStore, value } from '../../../src/index.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
-import { openStore } from '../../support/patient.ts'
 
 const Tagged = event(5, { tags: z.json() }, { tags: ({ tags }) => tags as string[] })
 const steps = value(6, z.int(), 0)

@@ -1,3 +1,4 @@
+// Virtual time.
 import { cpSync, createReadStream, readdirSync, rmSync } from 'node:fs'
 import { sleep, systemClock } from '@quorate/base'
 import { openMemoryLog } from '@quorate/log/memory'
@@ -20,7 +21,7 @@ import { SharedTable } from '../../support/shared-table.ts'
 import { captureWarnings } from '../../support/warnings.ts'
 
 type Ledger = Store<typeof ledger>
-const permanent = { history: 'permanent', commandTimeoutMs: 30_000 } as const
+const permanent = { history: 'permanent' } as const
 const ann = { tags: ['account:ann'] }
 
 /** Writes one event for each number, with a snapshot after each. */
@@ -81,8 +82,7 @@ t.test(
 
 t.test('every node has every event after a late switch and three replaced disks', async (t) => {
   const { path, peers } = await threePlaces(t)
-  const open = (id: number, more = {}) =>
-    openStore(ledger, { path: `${path}/${id}`, id, peers, commandTimeoutMs: 30_000, ...more })
+  const open = (id: number, more = {}) => openStore(ledger, { path: `${path}/${id}`, id, peers, ...more })
   const nodes = await Promise.all([1, 2, 3].map((id) => open(id)))
   t.teardown(() => Promise.all(nodes.map((node) => node.close())))
   // The log of each node is compacted, so that a joining node needs a snapshot too.

@@ -1,15 +1,23 @@
+// Virtual time.
 import { hash } from 'node:crypto'
 import { systemClock } from '@quorate/base'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { advanceStore, backupStore, command, event, moveStore, restoreStore } from '../../../src/index.ts'
+import {
+  advanceStore,
+  backupStore,
+  command,
+  event,
+  moveStore,
+  openStore,
+  restoreStore,
+} from '../../../src/index.ts'
 import { firstResult, hashesOf, receiptsOf } from '../../../src/node/leader/receipts.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { ledger } from '../../support/ledger.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { openStore } from '../../support/patient.ts'
 
-const permanent = { history: 'permanent', commandTimeoutMs: 30_000 } as const
+const permanent = { history: 'permanent' } as const
 const mismatch = { code: 'STORE_IDEMPOTENCY_MISMATCH' }
 
 const counts = z.record(z.string(), z.int())

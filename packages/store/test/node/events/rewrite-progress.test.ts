@@ -1,11 +1,11 @@
+// Virtual time.
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
-import { backupStore, command, event, restoreStore } from '../../../src/index.ts'
+import { backupStore, command, event, openStore, restoreStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { range } from '../../support/ledger.ts'
 import { collect } from '../metrics/collect.ts'
-import { openStore } from '../../support/patient.ts'
 
 function application(tagsVersion: number) {
   const Paid = event(1, { id: z.int() }, { tags: ({ id }) => [`${tagsVersion}:${id}`], tagsVersion })

@@ -1,3 +1,4 @@
+// Virtual time.
 // Own process: it changes the environment.
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
@@ -7,11 +8,10 @@ import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { decodeEntry } from '../../../src/backends/shared/entry-codec.ts'
 import { nodeOf } from '../../../src/api/node-of.ts'
-import { advanceStore, sharedOrdering, type Store, StoreError } from '../../../src/index.ts'
+import { advanceStore, openStore, sharedOrdering, type Store, StoreError } from '../../../src/index.ts'
 import { centsOf, ledger } from '../../support/ledger.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { openStore } from '../../support/patient.ts'
 
 type Ledger = Store<typeof ledger>
 const listen = '127.0.0.1:0'
@@ -21,7 +21,6 @@ function setUp(t: Test) {
   const optionsOf = (index: string | undefined, shared = {}) => ({
     log: sharedOrdering(table.log(), { pollIntervalMs: 50, ...shared }),
     history: 'permanent' as const,
-    commandTimeoutMs: 30_000,
     ...(index !== undefined && { indexPath: `${path}/${index}` }),
   })
   const open = (index?: string, shared = {}, more = {}) =>

@@ -1,15 +1,15 @@
+// Virtual time.
 import { getEventListeners, once } from 'node:events'
 import { Readable } from 'node:stream'
 import { setTimeout } from 'node:timers/promises'
 import { freeAddress, manualClock } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
+import { connectStore, openStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
 
 /** No wait ends by its timeout within a test. */
-const patient = { commandTimeoutMs: 60_000 }
 const of = (account: string | number) => ({ tags: [`account:${account}`] })
 const done = { done: true, value: undefined }
 
@@ -25,12 +25,9 @@ async function open(t: Test, place: string) {
     peers,
     path: t.testdir(),
     history: 'permanent',
-    ...patient,
   })
   const store: Any =
-    place === 'a node'
-      ? node
-      : await (place === 'a client' ? connectStore : openStore)(ledger, { peers, ...patient })
+    place === 'a node' ? node : await (place === 'a client' ? connectStore : openStore)(ledger, { peers })
   opened.push(store, node)
   await store.execute.deposit({ account: 'first', cents: 0 })
   await centsOf(store.events(of('first')))

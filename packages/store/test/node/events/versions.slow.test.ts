@@ -1,3 +1,4 @@
+// Virtual time.
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
@@ -7,9 +8,11 @@ import { z } from 'zod'
 import {
   backupStore,
   command,
+  connectStore,
   dryRunUpgrade,
   event,
   moveStore,
+  openStore,
   projection,
   restoreStore,
   sharedOrdering,
@@ -21,7 +24,6 @@ import { centsOf, ledger, range } from '../../support/ledger.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
 
 const history = 'permanent'
 const money = { account: z.string(), cents: z.int() }
@@ -91,7 +93,7 @@ t.test('after a rollback, a stream with a newer event fails, and the others work
 
 t.test('an older process on a shared log does not skip a newer event', async (t) => {
   const shared = new SharedTable(() => 0.5)
-  const options = { history, commandTimeoutMs: 30_000 } as const
+  const options = { history } as const
   await using older = await openStore(first, { log: sharedOrdering(shared.log()), ...options })
   await using newer = await openStore(second, { log: sharedOrdering(shared.log()), ...options })
   await payOut(newer)
@@ -103,13 +105,13 @@ t.test('an older client does not skip a newer event', async (t) => {
   const nodes = await threeNodes(t)
   await nodes.openAll(second, () => ({ history }))
   await payOut(nodes.node(3))
-  await using client = connectStore(first, { peers: nodes.peers, commandTimeoutMs: 30_000 })
+  await using client = connectStore(first, { peers: nodes.peers })
   await seesTheWithdrawal(t, client)
 })
 
 t.test('a newer event wakes the older subscribers of its type', async (t) => {
   const shared = new SharedTable(() => 0.5)
-  const options = { history, commandTimeoutMs: 30_000 } as const
+  const options = { history } as const
   await using older: Any = await openStore(first, { log: sharedOrdering(shared.log()), ...options })
   await centsOf(older.events())
   const waits = [{ types: ['Withdrawn'] }, { ...ann, types: ['Withdrawn'] }].map((query) =>
@@ -293,7 +295,7 @@ t.test('an interrupted rewrite is resumed, under writes, a backup and a move', a
     await until(() => store.replicated().history.generations.next?.copied > 0)
     begun = store.replicated().history.generations.next.id
   }
-  await using store: Any = await openStore(next, { path: `${path}/a`, commandTimeoutMs: 60_000 })
+  await using store: Any = await openStore(next, { path: `${path}/a` })
   t.ok(isRewriting(store))
   await store.execute.deposit({ account: 'ann', cents: 5 }, { unchanged: ann })
   await backupStore(store, `${path}/backup`)

@@ -1,9 +1,9 @@
+// Virtual time.
 import { manualClock, seededRandom } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, localOrdering } from '../../../src/index.ts'
-import { openStore } from '../../support/patient.ts'
+import { command, localOrdering, openStore } from '../../../src/index.ts'
 
 const ask = (answerDelayMs: number) =>
   command({}, { number: z.int() }, (_, { number }) => number, { answerDelayMs })

@@ -1,14 +1,14 @@
+// Virtual time.
 import { errorCode, silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, fold, table } from '../../../src/index.ts'
+import { command, event, fold, openStore, table } from '../../../src/index.ts'
 import { MemoryGuard } from '../../../src/node/leader/memory-guard.ts'
 import { Leader } from '../../support/leader.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import { inMemory } from '../../support/versions.ts'
 import { captureWarnings } from '../../support/warnings.ts'
-import { openStore } from '../../support/patient.ts'
 
 const id = z.int()
 const rows = table(1, { id, text: z.string() }, { key: 'id' })

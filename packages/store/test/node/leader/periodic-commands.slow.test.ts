@@ -1,12 +1,12 @@
+// Virtual time.
 import { type Clock, type Logger, silentLogger, sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
-import { again, command, refuse, type Store } from '../../../src/index.ts'
+import { again, command, openStore, refuse, type Store } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import { captureWarnings } from '../../support/warnings.ts'
 import { collect } from '../metrics/collect.ts'
-import { openStore } from '../../support/patient.ts'
 
 const code = 'STORE_PERIODIC_COMMAND_FAILED'
 

@@ -1,3 +1,4 @@
+// Virtual time.
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import { until } from '@quorate/testkit'

@@ -1,14 +1,14 @@
+// Virtual time.
 import { silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
-import { command, localOrdering, refuse, table } from '../../../src/index.ts'
+import { command, localOrdering, openStore, refuse, table } from '../../../src/index.ts'
 import { MemoryQuorum } from '../../support/memory-quorum.ts'
 import { openTally } from '../../support/open-tally.ts'
 import { collect } from './collect.ts'
-import { openStore } from '../../support/patient.ts'
 
 const accounts = table(1, { name: z.string(), balance: z.int() }, { key: 'name' })
 const add = command({ accounts }, { name: z.string(), by: z.int() }, (tx, { name, by }) => {

@@ -1,9 +1,9 @@
+// Virtual time.
 import { scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, type StoreAuthorization, table } from '../../../src/index.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
+import { command, connectStore, openStore, type StoreAuthorization, table } from '../../../src/index.ts'
 
 const mechanism = 'SCRAM-SHA-256'
 const notes = table(1, { name: z.string() }, { key: 'name' })
@@ -49,8 +49,6 @@ async function open(id: number) {
     credentials: login('node'),
     authentication,
     authorization,
-    raft: { electionTimeoutMs: 50 },
-    commandTimeoutMs: 2_000,
   })
   t.teardown(() => store.close())
   return store
@@ -106,7 +104,6 @@ t.test('a command in a fetch is authorized as the fetching principal', async (t)
       peers,
       transport: network.transport(`observer ${user}`),
       credentials: login(user),
-      commandTimeoutMs: 30_000,
     })
   await using broker = await follow('broker')
   t.equal(await broker.execute.beat(), 'User:broker')

@@ -1,9 +1,9 @@
+// Virtual time.
 import { memoryNetwork } from '@quorate/transport-memory'
 import { scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
 import t from 'tap'
 import { z } from 'zod'
-import { command, table } from '../../../src/index.ts'
-import { connectStore, openStore } from '../../support/patient.ts'
+import { command, connectStore, openStore, table } from '../../../src/index.ts'
 
 const notes = table(1, { name: z.string() }, { key: 'name' })
 const write = command({ notes }, notes.fields, (tx, note) => tx.notes.set(note))
@@ -25,7 +25,6 @@ t.test(
           peers,
           path: `${directory}/${id}`,
           transport: inside.transport(`node ${id}`),
-          raft: { electionTimeoutMs: 50 },
           clientListeners: [
             {
               listen: `public ${id}`,

@@ -1,3 +1,4 @@
+// Virtual time.
 import assert from 'node:assert/strict'
 import t from 'tap'
 import { z } from 'zod'
@@ -31,11 +32,10 @@ const rows = [
 
 t.test('a result and a refusal hold whatever a table can, with the same types on every caller', async (t) => {
   const { path, peers } = await threePlaces(t)
-  const open = (id: number) =>
-    openStore(definition, { path: `${path}/${id}`, id, peers, commandTimeoutMs: 30_000 })
+  const open = (id: number) => openStore(definition, { path: `${path}/${id}`, id, peers })
   const nodes = await Promise.all([1, 2, 3].map(open))
   t.teardown(() => Promise.all(nodes.map((node) => node.close())))
-  await using client = connectStore(definition, { peers, commandTimeoutMs: 30_000 })
+  await using client = connectStore(definition, { peers })
   for (const caller of [...nodes, client]) {
     for (const row of rows) {
       assert.deepEqual(await caller.execute.put(row), row)

@@ -1,8 +1,8 @@
+// Virtual time.
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command } from '../../../src/index.ts'
-import { openStore } from '../../support/patient.ts'
+import { command, openStore } from '../../../src/index.ts'
 
 t.test('a command that is too large for a fetch is still executed once', async (t) => {
   let runs = 0

@@ -1,3 +1,4 @@
+// Virtual time.
 import { writeFileSync } from 'node:fs'
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
@@ -5,9 +6,9 @@ import { until } from '@quorate/testkit'
 import { makeAuthority } from '@quorate/testkit/authority'
 import { tcp, tlsFiles } from '@quorate/transport-tcp'
 import t from 'tap'
+import { openStore } from '../../../src/index.ts'
 import { certificateTroubles } from '../../../src/node/status/certificates.ts'
 import { people } from '../../support/people.ts'
-import { openStore } from '../../support/patient.ts'
 
 const dayMs = 86_400_000
 const inDays = (days: number): Date => new Date(Date.now() + days * dayMs)

@@ -1,11 +1,11 @@
+// Virtual time.
 import { silentLogger, sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
-import type { StoreStatus } from '../../../src/index.ts'
+import { openStore, type StoreStatus } from '../../../src/index.ts'
 import { people } from '../../support/people.ts'
 import { virtualQuorum } from '../../support/virtual-quorum.ts'
 import { collect } from '../metrics/collect.ts'
-import { openStore } from '../../support/patient.ts'
 
 const codesOf = ({ problems }: StoreStatus): string[] => problems.map(({ code }) => code)
 

@@ -1,11 +1,18 @@
+// Virtual time.
 import { silentLogger, systemClock } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
 import t from 'tap'
 import { z } from 'zod'
-import { type Change, type ChangeReader, command, localOrdering, table } from '../../../src/index.ts'
+import {
+  type Change,
+  type ChangeReader,
+  command,
+  localOrdering,
+  openStore,
+  table,
+} from '../../../src/index.ts'
 import { collect } from '../metrics/collect.ts'
-import { openStore } from '../../support/patient.ts'
 
 const rows = table(1, { key: z.string() }, { key: 'key' })
 const add = command({ rows }, rows.fields, (tx, row) => tx.rows.set(row))

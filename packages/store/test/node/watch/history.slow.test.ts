@@ -1,12 +1,19 @@
+// Virtual time.
 import { type Clock, systemClock } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, localOrdering, type Ordering, type PastRecord, table } from '../../../src/index.ts'
-import { quick } from '../../support/memory-quorum.ts'
-import { openStore } from '../../support/patient.ts'
+import {
+  command,
+  event,
+  localOrdering,
+  openStore,
+  type Ordering,
+  type PastRecord,
+  table,
+} from '../../../src/index.ts'
 
 const rows = table(1, { key: z.int(), text: z.string().default('') }, { key: 'key' })
 const Noted = event(2, { key: z.int() })
@@ -148,7 +155,6 @@ t.test('every node of a quorum has history, and those that only follow', async (
       ...(id === undefined ? {} : { id }),
       peers,
       transport: network.transport(name),
-      raft: quick,
     })
   const nodes = await Promise.all([open('one', 1), open('two', 2), open('three', 3), open('observer')])
   const keys = Array.from({ length: 20 }, (_, key) => key)

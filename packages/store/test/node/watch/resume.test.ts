@@ -1,8 +1,8 @@
+// Virtual time.
 import t from 'tap'
-import { type Change, sharedOrdering, type Store } from '../../../src/index.ts'
+import { type Change, openStore, sharedOrdering, type Store } from '../../../src/index.ts'
 import { ledger } from '../../support/ledger.ts'
 import { SharedTable } from '../../support/shared-table.ts'
-import { openStore } from '../../support/patient.ts'
 
 type Ledger = typeof ledger
 
