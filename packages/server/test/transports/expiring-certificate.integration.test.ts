@@ -1,4 +1,3 @@
-// Virtual time.
 import { writeFileSync } from 'node:fs'
 import { errorCode, sleep, systemClock } from '@quorate/base'
 import { controller } from '@quorate/controller'
@@ -6,9 +5,9 @@ import { makeAuthority } from '@quorate/testkit/authority'
 import type { Transport } from '@quorate/transport'
 import { tcp, type TlsCredentials, tlsFiles } from '@quorate/transport-tcp'
 import t from 'tap'
-import { connectStore } from '@quorate/store'
 import { openNode } from '../../src/index.ts'
 import { freeAddresses } from './six-nodes.ts'
+import { connectStore } from '../../../store/test/support/patient.ts'
 
 t.test(
   'the certificate of a running cluster expires and is replaced, and no client loses its connection',
