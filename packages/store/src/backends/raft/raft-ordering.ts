@@ -71,6 +71,8 @@ export class RaftOrdering implements Ordering {
   #loadedEnd = 0
   /** Whether the follower was last told that it leads. */
   #isTold = false
+  /** Whether the node has applied the log that it started with, as far as it can without other nodes. */
+  #hasReplayed = false
   /** Resolves when it is next told of a leader, or at the close. */
   #nextLeadership = Promise.withResolvers<void>()
   readonly #splits = new Map<NodeId, string>()
@@ -199,6 +201,10 @@ export class RaftOrdering implements Ordering {
           onEnd: this.#fail,
         }),
       )
+    // `replay` waits only `timeoutMs` for the batches after a sole voter's stored high watermark.
+    if (raft.status().voters.length === 1 && !isObserver(raft))
+      void leads.then(() => (this.#hasReplayed = true))
+    else this.#hasReplayed = true
   }
 
   append(bytes: Uint8Array): boolean {
@@ -340,9 +346,13 @@ export class RaftOrdering implements Ordering {
     }
   }
 
-  /** Whether it is elected, and has yet to apply the batches before its term. */
+  /**
+   * Whether it is elected, and has yet to apply the last batches before its term. A sole voter is elected before its replay, which
+   * may take any time: a command that waited for that would run after its caller has given up.
+   */
   get #isAboutToLead(): boolean {
-    return !this.#isTold && !this.#closing.signal.aborted && this.raft.status().role === 'leader'
+    if (!this.#hasReplayed || this.#isTold) return false
+    return !this.#closing.signal.aborted && this.raft.status().role === 'leader'
   }
 
   get #isReady(): boolean {
