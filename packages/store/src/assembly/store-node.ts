@@ -36,6 +36,7 @@ import { followerOf } from './node-follower.ts'
 import { NodeLifetime } from '../node/node-lifetime.ts'
 import type { ChangeReader, Following } from '../node/watch/following.ts'
 import { confirmed } from '../node/read-barrier.ts'
+import { nodeNotReady } from '../protocol/not-executed.ts'
 import { purgedUntil } from '../protocol/history/purge-state.ts'
 import type { Follower, Leadership, Ordering } from '../protocol/ordering.ts'
 import type { HistoryOptions, PastRecord } from '../node/watch/history.ts'
@@ -324,7 +325,11 @@ export class StoreNode<D extends Definition> implements Store<D> {
           return this.#requests.read(request, asker, room)
         }),
       view: () => ({ ...this.members.view(), offset: this.offset, stateHash: this.stateHash }),
-      status: () => this.status(),
+      status: () => {
+        // Any other error arrives as RPC_INTERNAL, by which a client recognizes a release without a status.
+        if (this.#lifetime.ended?.code === 'STORE_CLOSED') throw nodeNotReady('the node is closing')
+        return this.status()
+      },
       readiness: () => this.#status.readiness,
       audit: (report) => this.#auditor.answer(report),
     })

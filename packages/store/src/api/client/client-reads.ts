@@ -26,7 +26,7 @@ export function clientReads(
   pacing: Omit<TransferOptions, 'ask'>,
 ): ClientReads {
   const steady = new SteadyNode(nodes.places, nodes.askPlace, nodes.lost.preferredTo)
-  const surveys = new Transfer({ ...pacing, ask: (message, timeoutMs) => steady.ask(message, timeoutMs) })
+  const surveys = new Transfer({ ...pacing, ask: steady.read })
   const peer = new SteadyNode(peers, nodes.ask)
   const nodeAt = (address?: Address): SteadyNode<Address> =>
     address === undefined ? peer.beside(steady) : new SteadyNode([address], nodes.ask)

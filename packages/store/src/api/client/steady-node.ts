@@ -1,5 +1,7 @@
 import { errorCode } from '@quorate/base'
 import { assertAuthorized } from '../../protocol/assert-authorized.ts'
+import { isClientClosed } from '../../client/calls/node-errors.ts'
+import { assertServed } from '../../protocol/assert-served.ts'
 import { StoreError } from '../../errors.ts'
 import { assertFitted } from '../../protocol/frame-limit.ts'
 
@@ -40,7 +42,14 @@ export class SteadyNode<Place extends string> {
     return this
   }
 
-  /** Tries each node at most once. @throws STORE_CLOSED, STORE_NOT_AUTHORIZED, STORE_INPUT_TOO_LARGE, STORE_RESULT_TOO_LARGE; STORE_UNREACHABLE, whose `cause` is a refused login if there was one */
+  /** Like {@link ask}, for a built-in read. It also leaves a node that responds with a failure of its own, as one does that closes. */
+  readonly read = (request: Uint8Array, timeoutMs?: number): Promise<Uint8Array> =>
+    this.ask(request, timeoutMs, (answer) => {
+      assertServed(answer)
+      return 0
+    })
+
+  /** Tries each node at most once. @throws STORE_CLOSED (of the client), STORE_NOT_AUTHORIZED, STORE_INPUT_TOO_LARGE, STORE_RESULT_TOO_LARGE; STORE_UNREACHABLE, whose `cause` is a refused login if there was one */
   async ask(request: Uint8Array, timeoutMs?: number, lagOf?: LagOf<Place>): Promise<Uint8Array> {
     let best: { readonly place: Place; readonly answer: Uint8Array; readonly lag: number } | undefined
     const failures: string[] = []
@@ -61,7 +70,7 @@ export class SteadyNode<Place extends string> {
         if (lag < (best?.lag ?? Infinity)) best = { place, answer, lag }
         if (lag <= 0) break
       } catch (error) {
-        if (error instanceof StoreError && error.code === 'STORE_CLOSED') throw error
+        if (isClientClosed(error)) throw error
         assertAuthorized(error)
         assertFitted(error)
         if (['RPC_LOGIN_FAILED', 'RPC_NOT_AUTHENTICATED'].includes(errorCode(error) ?? '')) cause = error

@@ -31,7 +31,7 @@ export function runningSource(options: ClientOptions): EventSource & { readonly 
   const ask = connections.ask.bind(connections)
   const node = new SteadyNode(places, ask)
   const ports = { clock, logger: limitRepeats(logger, clock), timeoutMs }
-  const reads = new NodeReads(new Transfer({ ...ports, ask: node.ask.bind(node) }))
+  const reads = new NodeReads(new Transfer({ ...ports, ask: node.read }))
   return {
     page: clientPages(places, ask, ports, closed.signal),
     schema: (request) => reads.schema(request),

@@ -77,7 +77,17 @@ export function afterErased(after: number): StoreError {
   return new StoreError('STORE_CONDITION_FAILED', message, { offset: after })
 }
 
+/** A subclass or a property would show in the errors that users print and compare. */
+const ofClients = new WeakSet<StoreError>()
+
 /** STORE_CLOSED, for the calls of a client. */
 export function clientClosed(): StoreError {
-  return new StoreError('STORE_CLOSED', 'the client was closed')
+  const error = new StoreError('STORE_CLOSED', 'the client was closed')
+  ofClients.add(error)
+  return error
+}
+
+/** Whether `error` is from {@link clientClosed}. A node that closes responds with the same code. */
+export function isClientClosed(error: unknown): boolean {
+  return error instanceof StoreError && ofClients.has(error)
 }

@@ -7,6 +7,7 @@ import { localPage, localPageNow, type LocalPagesSource, noProgress } from './lo
 import { ReadPace, Renewals } from './read-pace.ts'
 import { remotePage } from '../../client/events/remote-pages.ts'
 import { SubscriptionChannel } from '../../client/events/subscriptions/subscription-channel.ts'
+import { assertNodeRunning } from '../../protocol/assert-served.ts'
 import { assertFitted } from '../../protocol/frame-limit.ts'
 import { Transfer, type TransferOptions } from '../../client/events/transfer.ts'
 
@@ -74,12 +75,16 @@ export class NodePages {
       : remotePage(this.#transfer.read, request, signal)
   }
 
-  readonly #askLeader: TransferOptions['ask'] = (message, timeoutMs) => {
+  readonly #askLeader: TransferOptions['ask'] = async (message, timeoutMs) => {
     const { ordering, leaderId, assertOpen } = this.#options
-    return ordering.ask(leaderId() ?? -1, message, { timeoutMs }).catch((cause: unknown) => {
+    try {
+      const response = await ordering.ask(leaderId() ?? -1, message, { timeoutMs })
+      assertNodeRunning(response)
+      return response
+    } catch (cause) {
       assertOpen()
       assertFitted(cause)
       throw noLeaderError(cause)
-    })
+    }
   }
 }

@@ -42,9 +42,13 @@ export function purgedAnswer(answer: Uint8Array): Uint8Array {
 
 /** @throws the error in `answer`, if {@link encodeRejection} wrote it */
 export function assertNotRejected(answer: Uint8Array): void {
-  if (answer[0] !== marker) return
+  if (answer[0] === marker) throw rejectionIn(answer)
+}
+
+/** The error in an `answer` that {@link encodeRejection} wrote. */
+export function rejectionIn(answer: Uint8Array): StoreError {
   const { code, message, details } = decode(answer)
-  throw new StoreError(code as StoreErrorCode, message, details)
+  return new StoreError(code as StoreErrorCode, message, details)
 }
 
 /** Whether `answer` is an error of the node that sent it, which another node may not have. */
