@@ -92,8 +92,9 @@ export interface StateMachine {
    */
   leadership(leadership: Leadership): void
   /**
-   * Serializes the current state as chunks that `load` can read on any node. Raft requests the first chunk in the same step, and
-   * the others while `apply` or `load` changes the state. Capture the state before the first `yield` or `await`: as a copy, an
+   * Serializes the current state as chunks that `load` can read on any node. Raft requests the first chunk in the same step. It reads
+   * up to 64 KiB before the state changes, unless the iterator waits for I/O or a timer, and the rest while `apply` or `load` runs.
+   * Capture the state before the first `yield` or `await`: as a copy, an
    * immutable image or a read transaction. If serializing is slow, return an async iterable with chunks of about 100 KiB. Equal
    * states should give equal bytes, so that a transfer can resume from another leader.
    *

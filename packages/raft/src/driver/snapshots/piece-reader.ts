@@ -2,6 +2,14 @@ import { isInstance } from '@quorate/base'
 import { RaftError } from '../../errors.ts'
 import type { StateMachine } from '../../ports.ts'
 
+/** Lets a {@link PieceReader} read a small snapshot to its end before the state changes. */
+export interface ReadAhead {
+  /** The first read joins pieces until it has more bytes than this. */
+  readonly bytes: number
+  /** Called if an iterator does not deliver them synchronously. `read` resolves when it has, or has failed. */
+  readonly onPending: (read: Promise<unknown>) => void
+}
+
 /**
  * Reads the pieces of one call of `StateMachine.snapshot`.
  *
@@ -12,6 +20,9 @@ export class PieceReader {
   #iterator!: Iterator<unknown> | AsyncIterator<unknown>
   readonly #isAsync: boolean
   readonly #isArray: boolean
+  readonly #ahead: ReadAhead | undefined
+  /** Whether a read has had to wait for a promise. */
+  #hasWaited = false
   #first: Promise<Uint8Array | undefined> | undefined
   /** The result of the last call of an async iterator's `next`, until it settles. */
   #reading: Promise<IteratorResult<unknown>> | undefined
@@ -26,13 +37,14 @@ export class PieceReader {
    * @throws what `snapshot` throws; RAFT_STATE_MACHINE_INVALID if it returns anything but an iterable: `undefined` would count as
    *   an empty state, and the log would be compacted
    */
-  constructor(stateMachine: StateMachine, turn?: Promise<unknown>) {
+  constructor(stateMachine: StateMachine, turn?: Promise<unknown>, ahead?: ReadAhead) {
     const pieces: unknown = stateMachine.snapshot?.()
     if (!isPieces(pieces)) {
       // An unhandled rejection of an `async snapshot` would end the process.
       if (isInstance(pieces, Promise)) pieces.catch(() => undefined)
       throw invalid(`an iterable of pieces of bytes, not ${typeOf(pieces)}`)
     }
+    this.#ahead = ahead
     this.#isArray = Array.isArray(pieces)
     this.#isAsync = Symbol.asyncIterator in pieces
     if (turn === undefined) this.#start(pieces)
@@ -47,9 +59,10 @@ export class PieceReader {
   #start(pieces: Iterable<unknown> | AsyncIterable<unknown>): void {
     this.#iterator =
       Symbol.asyncIterator in pieces ? pieces[Symbol.asyncIterator]() : pieces[Symbol.iterator]()
-    this.#first = this.#read()
+    this.#first = this.#read(this.#ahead?.bytes)
     // `next` reports it, which may be called much later.
-    this.#first.catch(() => undefined)
+    const read = this.#first.catch(() => undefined)
+    if (this.#hasWaited && !this.#isArray) this.#ahead?.onPending(read)
   }
 
   /**
@@ -90,30 +103,42 @@ export class PieceReader {
     await this.#iterator.return?.()
   }
 
-  async #read(): Promise<Uint8Array | undefined> {
-    if (this.#isFinished || this.#isReleased) return undefined
-    let step: IteratorResult<unknown>
-    try {
-      const result = this.#iterator.next()
-      step = this.#isAsync
-        ? await (this.#reading = Promise.resolve(result))
-        : (result as IteratorResult<unknown>)
-    } catch (error) {
-      // As in `for await`, an async iterator that has failed is not returned.
-      this.#isFinished = this.#isAsync
-      throw error
-    } finally {
-      this.#reading = undefined
+  /** Joins pieces until they exceed `aheadBytes`. It awaits only promises, so no other code runs between synchronous pieces. */
+  async #read(aheadBytes: number = -1): Promise<Uint8Array | undefined> {
+    const pieces: Uint8Array[] = []
+    let bytes = 0
+    while (!this.#isFinished && !this.#isReleased) {
+      let step: IteratorResult<unknown>
+      try {
+        const result = this.#iterator.next()
+        step = this.#isAsync
+          ? await (this.#reading = this.#awaited(result))
+          : (result as IteratorResult<unknown>)
+      } catch (error) {
+        // As in `for await`, an async iterator that has failed is not returned.
+        this.#isFinished = this.#isAsync
+        throw error
+      } finally {
+        this.#reading = undefined
+      }
+      if (step.done === true) {
+        this.#isFinished = true
+        break
+      }
+      // As in `for await`, a synchronous iterator may yield promises.
+      const piece: unknown = step.value instanceof Uint8Array ? step.value : await this.#awaited(step.value)
+      if (!(piece instanceof Uint8Array)) throw invalid(`pieces that are Uint8Arrays, not ${typeOf(piece)}`)
+      // The state machine may reuse or modify its buffer. `slice` of a Buffer would not copy.
+      pieces.push(new Uint8Array(piece))
+      bytes += piece.byteLength
+      if (bytes > aheadBytes) break
     }
-    if (step.done === true) {
-      this.#isFinished = true
-      return undefined
-    }
-    // As in `for await`, a synchronous iterator may yield promises.
-    const piece: unknown = step.value instanceof Uint8Array ? step.value : await step.value
-    if (!(piece instanceof Uint8Array)) throw invalid(`pieces that are Uint8Arrays, not ${typeOf(piece)}`)
-    // The state machine may reuse or modify its buffer. `slice` of a Buffer would not copy.
-    return new Uint8Array(piece)
+    return pieces.length > 1 ? Buffer.concat(pieces) : pieces[0]
+  }
+
+  #awaited<Value>(value: Value): Promise<Awaited<Value>> {
+    this.#hasWaited = true
+    return Promise.resolve(value)
   }
 }
 

@@ -14,7 +14,7 @@ import type { CoreLoop } from '../core-loop.ts'
 import type { SessionTable } from '../sessions/session-table.ts'
 import type { Delivery, Position } from '../state-machine/delivery.ts'
 import { inBlocks } from './in-blocks.ts'
-import { PieceReader } from './piece-reader.ts'
+import { PieceReader, type ReadAhead } from './piece-reader.ts'
 import { encodePreamble, type SnapshotPreamble } from './preamble.ts'
 import type { SnapshotAnswers } from './snapshot-answers.ts'
 import { createSnapshot, findSnapshot, nameOf } from './stored-snapshots.ts'
@@ -136,10 +136,18 @@ export class SnapshotKeeper {
 
   /** The pieces that must end before another iterator starts. */
   get #blockingPieces(): PieceReader | undefined {
-    if (this.#pieces?.isIterating !== true) return undefined
+    return this.#pieces?.isIterating === true && !this.#isOfStore ? this.#pieces : undefined
+  }
+
+  /** A store's iterators read immutable images, so nothing waits for them. */
+  get #isOfStore(): boolean {
     return Reflect.get(this.#options.options.boundaries ?? {}, overlapsSnapshots) === true
-      ? undefined
-      : this.#pieces
+  }
+
+  /** An iterator over the live state would be torn if `apply` ran between its pieces. One block is cheap to read at once. */
+  get #readAhead(): ReadAhead | undefined {
+    if (this.#isOfStore) return undefined
+    return { bytes: minBlockBytes, onPending: (read) => this.#options.delivery.holdBriefly(read) }
   }
 
   /** The snapshot is written after the one in progress. */
@@ -247,7 +255,7 @@ export class SnapshotKeeper {
     const blocking = this.#blockingPieces
     // After a stop, `earlier` settles before its iterator has returned.
     const turn = blocking && earlier?.catch(() => blocking.release().catch(() => undefined))
-    const pieces = (this.#pieces = new PieceReader(stateMachine, turn))
+    const pieces = (this.#pieces = new PieceReader(stateMachine, turn, this.#readAhead))
     try {
       if (earlier !== undefined) await earlier.catch(() => undefined)
       return await this.#write(position, header, pieces)

@@ -74,7 +74,9 @@ export class Delivery {
   #isBusy = false
   /** The state machine applies backpressure. */
   #isPaused = false
-  #isHeld = false
+  #holds = 0
+  /** The end of the last {@link holdBriefly}. */
+  #briefHold: Promise<void> | undefined
   /** `ready` has returned `undefined`. Until then it may be `async`, and would never do so. */
   #isReadySynchronous = false
   #promisesInARow = 0
@@ -138,7 +140,7 @@ export class Delivery {
     this.#run()
     this.#noteLag()
     // A state machine that Raft waits for may take any time. Any other is about to read the pending batches.
-    const isWaiting = this.isReplacing || this.#isPaused || this.#isHeld || this.#pending !== undefined
+    const isWaiting = this.isReplacing || this.#isPaused || this.#holds > 0 || this.#pending !== undefined
     this.#options.storage.evict(isWaiting ? Infinity : this.appliedOffset)
   }
 
@@ -159,6 +161,7 @@ export class Delivery {
       // The wait rejects only when delivery stops.
       if (this.#pending !== undefined)
         await this.applied(this.#pending.offset, undefined).catch(() => undefined)
+      if (this.#holds > 0) await this.#briefHold
       if (this.#isStopped) return
       const position = await load()
       assertInvariant(position.offset >= this.#position.offset, 'a state machine never goes back')
@@ -175,13 +178,19 @@ export class Delivery {
 
   /** Delivers no batch until `released` resolves. */
   holdUntil(released: Promise<void>): void {
-    this.#isHeld = true
+    this.#holds += 1
     released
       .then(() => {
-        this.#isHeld = false
+        this.#holds -= 1
         this.#run()
       })
       .catch((error: unknown) => this.#options.loop.fail(error as Error))
+  }
+
+  /** Neither applies nor loads until `done` resolves or the event loop turns, so work that waits for I/O delays them by one turn. */
+  holdBriefly(done: Promise<unknown>): void {
+    this.#briefHold = Promise.race([done, afterOthers()]).then(() => undefined)
+    this.holdUntil(this.#briefHold)
   }
 
   /** Resolves once everything before `offset` is applied. Rejects with the signal's reason, or when delivery stops. */
@@ -210,7 +219,7 @@ export class Delivery {
     const startMs = sliceStartMs ?? clock.now()
     while (!this.#isStopped && !this.isReplacing) {
       this.#tellLeadership()
-      if (this.#isHeld || this.appliedOffset >= this.#committedOffset) break
+      if (this.#holds > 0 || this.appliedOffset >= this.#committedOffset) break
       if (clock.now() - startMs >= sliceMs) return this.#resumeAfter(afterOthers())
       const pause = this.#nextPause()
       this.#isPaused = pause !== undefined

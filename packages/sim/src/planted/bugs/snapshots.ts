@@ -37,8 +37,8 @@ export const snapshotBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'driver/snapshots/piece-reader.ts',
-        find: 'this.#first = this.#read()\n    // `next` reports it, which may be called much later.\n    this.#first.catch(() => undefined)',
-        replace: '',
+        find: 'this.#first = this.#read(this.#ahead?.bytes)',
+        replace: 'this.#first = Promise.resolve(new Uint8Array())',
       },
     ],
   },
