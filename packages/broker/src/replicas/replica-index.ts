@@ -1,4 +1,22 @@
+import { configByTopic, type ControllerImage } from '@quorate/controller'
+import type { TopicConfig } from '../partition/topic-config.ts'
 import type { Replica } from './replica.ts'
+
+/** The fields that the index may read, and the configs that they come from. */
+const indexedConfigs = { compacts: 'cleanup.policy', minInsyncReplicas: 'min.insync.replicas' } as const
+type IndexedConfig = Pick<TopicConfig, keyof typeof indexedConfigs>
+
+/** Returns a function that tells whether a config on which the index depends has another effective value for a topic. */
+export function changesIndex(
+  before: ControllerImage,
+  after: ControllerImage,
+): (topicName: string) => boolean {
+  const lookups = Object.values(indexedConfigs).map((name) => ({
+    older: configByTopic(before, name),
+    newer: configByTopic(after, name),
+  }))
+  return (topicName) => lookups.some(({ older, newer }) => older(topicName) !== newer(topicName))
+}
 
 /** The replicas that periodic work and the status must visit, so that an idle one costs no time. Each has a role. */
 export class ReplicaIndex {
@@ -11,10 +29,10 @@ export class ReplicaIndex {
   /** Leaders with fewer than `min.insync.replicas`. */
   readonly underMinIsr = new Set<Replica>()
 
-  /** Call it after each change of a replica's role, log, metadata or config. */
+  /** Call it after each change of a replica's role, log or metadata, and when {@link changesIndex} holds for its topic. */
   update(replica: Replica): void {
     const { hasRole, leader, log } = replica
-    const config = hasRole ? replica.config : undefined
+    const config: IndexedConfig | undefined = hasRole ? replica.config : undefined
     const isStored = hasRole && log.stored !== undefined
     place(this.unsaved, replica, isStored && !log.isSaved)
     place(this.compacted, replica, isStored && config!.compacts)

@@ -6,8 +6,9 @@ import { SharedLists } from '../lists.ts'
 import { type TopicConfig, topicConfig } from '../partition/topic-config.ts'
 import type { LogKind, LogName } from '../partition/log-name.ts'
 import { forEach, visitAll } from '../serial.ts'
+import { type ConfigScope, configScope } from './config-scope.ts'
 import { keptPartition } from './kept-partition.ts'
-import { ReplicaIndex } from './replica-index.ts'
+import { changesIndex, ReplicaIndex } from './replica-index.ts'
 import { Replica, type ReplicaContext } from './replica.ts'
 
 /** Logs that are loaded or deleted at once. */
@@ -48,6 +49,8 @@ export class ReplicaSet implements DeltaPublisher {
   readonly #lists = new SharedLists()
 
   #offset = 0
+  /** The image that the next changes start from. After a failed `publish`, it is older than `image`. */
+  #accepted: ControllerImage = this.image
 
   constructor(context: ReplicaSetContext) {
     this.#context = {
@@ -78,7 +81,9 @@ export class ReplicaSet implements DeltaPublisher {
     const { image, reset, deletes, leaders, followers, isrChanges, configs } = changes
     const turns = { clock: this.#context.clock, signal }
     this.image = image
-    if (configs.length + deletes.length > 0) this.#configs.clear()
+    const scope = configScope(this.#accepted, changes)
+    if (scope === 'all' || deletes.length > 0) this.#configs.clear()
+    else for (const topicName of scope) this.#configs.delete(topicName)
     if (reset) await this.#recover([...leaders, ...followers], turns)
     const deleted: Replica[] = []
     await inTurns(deletes, (partition) => this.#take(partition, deleted), turns)
@@ -87,22 +92,20 @@ export class ReplicaSet implements DeltaPublisher {
     for (const assigned of [leaders, followers])
       await inTurns(assigned, (partition) => this.#replicaOf(partition).assign(kept(partition)), turns)
     await inTurns(isrChanges, (partition) => this.#replicaOf(partition).update(kept(partition)), turns)
-    if (configs.length > 0) await this.reviewLeaders(signal)
+    if (configs.length > 0) await this.#reconfigure(scope, turns)
     const restoredAt = this.#context.restoredAt()
     // A partition that vanishes in a recovery was forgotten, not removed.
     const wasRestored = this.#offset < restoredAt && restoredAt <= changes.offset
     await this.#eachLog(deleted, (replica) => this.#remove(replica, { keeps: wasRestored }))
     this.#offset = changes.offset
+    this.#accepted = image
   }
 
-  /** Lets the leaders remove from their ISRs the brokers that have been fenced, and act on those that have returned, and on a new minimum. */
+  /** Lets the leaders remove from their ISRs the brokers that have been fenced, and act on those that have returned. */
   reviewLeaders(signal: AbortSignal): Promise<void> {
-    const { clock, isAway } = this.#context
+    const { clock } = this.#context
     const review = (replica: Replica): void => {
-      const { isr, replicas } = replica.partition
-      if (replica.leader !== undefined && (isr.length < replicas.length || isr.some(isAway))) replica.review()
-      // Its topic may have become compacted.
-      else this.index.update(replica)
+      if (this.#lacksFollower(replica)) replica.review()
     }
     return inTurns(this.#replicas.values(), review, { clock, signal })
   }
@@ -117,6 +120,24 @@ export class ReplicaSet implements DeltaPublisher {
       await this.#context.failures.repairs.close(replica)
     }
     await this.#eachLog(replicas.filter(isUsed), close, closesAtOnce)
+  }
+
+  /** Lets leaders act on a new minimum or throttle, and updates the index. Any other replica reads its config when it is next used. */
+  async #reconfigure(scope: ConfigScope, turns: Turns): Promise<void> {
+    const isIndexStale = changesIndex(this.#accepted, this.image)
+    const visit = (replica: Replica): void => {
+      if (this.#lacksFollower(replica)) replica.review()
+      else if (isIndexStale(replica.partition.topicName)) this.index.update(replica)
+    }
+    if (scope === 'all') return inTurns(this.values(), visit, turns)
+    const byTopic: Replica[][] = []
+    await inTurns(scope, (topicName) => byTopic.push([...this.ofTopic(topicName)]), turns)
+    await inTurns(byTopic.flat(), visit, turns)
+  }
+
+  /** Whether it leads, and a follower is outside its ISR or away. */
+  #lacksFollower({ leader, partition: { isr, replicas } }: Replica): boolean {
+    return leader !== undefined && (isr.length < replicas.length || isr.some(this.#context.isAway))
   }
 
   /**
