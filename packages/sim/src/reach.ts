@@ -228,6 +228,9 @@ const clientReachNames = [
   'recoveriesChecked',
   'sessionsOverFailovers',
   'closedClientsChecked',
+  'orderlyRestarts',
+  'clientReads',
+  'eventsDelivered',
 ] as const
 
 /** What happens only where there are controllers and brokers. */

@@ -120,6 +120,7 @@ export type Rule =
   | 'a client stays in its cluster'
   | 'a failover fences no member'
   | 'a closed client sends nothing and keeps no timer'
+  | 'an open client never gets STORE_CLOSED'
   | 'an idle client stops searching'
   | 'a process fails only by a fault'
   | 'a fenced broker leads nothing'

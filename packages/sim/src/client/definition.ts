@@ -1,11 +1,12 @@
 import { addUnit, fleet, placeStably } from '@quorate/coordination'
-import { again, command, table } from '@quorate/store'
+import { again, command, event, table } from '@quorate/store'
 import { z } from 'zod'
 
 /** One row for each command that has run a step. No row is ever deleted. */
 const entries = table(2, { id: z.int(), steps: z.int(), completions: z.int() }, { key: 'id' })
 /** The users who may not call `add`. */
 const revoked = table(3, { user: z.string() }, { key: 'user' })
+const Noted = event(4, { number: z.int() })
 const workers = fleet(1, {})
 
 /** The store that simulated clients use. */
@@ -13,6 +14,7 @@ export const journal = {
   workers,
   entries,
   revoked,
+  Noted,
   place: workers.onChange({ workers }, (tx, _change, at) => placeStably(tx.workers, at)),
   addUnit: command({ workers }, { unit: z.string() }, (tx, { unit }) => addUnit(tx.workers, unit)),
   /** With `revokes`, the user's right ends with this command. */
@@ -29,6 +31,7 @@ export const journal = {
     },
   ),
   grant: command({ revoked }, { user: z.string() }, (tx, { user }) => tx.revoked.delete(user)),
+  note: command({ Noted }, { number: z.int() }, (tx, noted) => tx.Noted(noted)),
   count: command({ entries }, {}, (tx) => tx.entries.size),
 }
 

@@ -50,7 +50,7 @@ export class Outcomes {
       this.#acknowledged.add(id)
       return id
     } catch (error) {
-      const code = errorCode(error)
+      const code = errorCode(process.checked(error))
       site.trace(process.id, 'fail', `entry ${id}: ${code}`)
       if (notDone.has(code)) this.#refused.set(id, code!)
       else if (code !== 'STORE_OUTCOME_UNKNOWN') site.fail(process.id, error)
@@ -79,7 +79,7 @@ export class Outcomes {
       site.reach.readsChecked += 1
       return true
     } catch (error) {
-      if (errorCode(error) !== (process.isClosed ? 'STORE_CLOSED' : 'STORE_UNREACHABLE'))
+      if (errorCode(process.checked(error)) !== (process.isClosed ? 'STORE_CLOSED' : 'STORE_UNREACHABLE'))
         site.fail(process.id, error)
       return false
     }

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@quorate/base'
+import { type Clock, errorCode, type Logger } from '@quorate/base'
 import type { NodeId } from '@quorate/raft'
 import { connectStore, type StoreClient } from '@quorate/store'
 import type { Transport } from '@quorate/transport'
@@ -39,6 +39,16 @@ export class ClientProcess {
     this.ports = ports
     this.#site = site
     this.client = connectStore(journal, { ...ports, clock, transport, clusterId, peers: peerIds.map(String) })
+  }
+
+  /** Checks an error of one of the client's calls, and returns it. */
+  checked(error: unknown): unknown {
+    this.#site.expect(
+      this.isClosed || errorCode(error) !== 'STORE_CLOSED',
+      'an open client never gets STORE_CLOSED',
+      () => `client ${this.id}: ${String(error)}`,
+    )
+    return error
   }
 
   /** Closes the client, and checks that it stays quiet. */

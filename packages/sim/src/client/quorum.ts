@@ -10,10 +10,10 @@ export class Quorum {
   readonly #site: Site
   #voters: Voter[]
 
-  constructor(site: Site) {
+  constructor(site: Site, kind: Pick<Membership, 'hasHistory'> = {}) {
     const founders = site.voterIds
     this.#site = site
-    this.#voters = founders.map((id) => new Voter(site, id, { founders }))
+    this.#voters = founders.map((id) => new Voter(site, id, { ...kind, founders }))
   }
 
   get voters(): readonly Voter[] {

@@ -7,6 +7,7 @@ import { clientFaults, type Stage } from './faults.ts'
 import { Outcomes } from './outcomes.ts'
 import { ClientProcess } from './process.ts'
 import { Quorum } from './quorum.ts'
+import { checkRollingRestart } from './rolling-restart.ts'
 import { Site } from './site.ts'
 import { User } from './user.ts'
 
@@ -47,6 +48,8 @@ export async function runClients(seed: number, print?: (line: string) => void): 
   }
   stopVisits()
   await checkIdle(stage)
+  for (const voter of quorum.voters) voter.kill()
+  await checkRollingRestart(site)
   return {
     seed,
     profile: 'sessions',

@@ -51,7 +51,8 @@ export class User {
     if (random.chance(0.2)) calls.push(this.#outcomes.add(process, { user: 'nobody' }))
     const [id] = await Promise.all(calls)
     // The next command shows whether this one has failed.
-    if (revokes || id === undefined) await process.client.execute.grant({ user }).catch(() => undefined)
+    if (revokes || id === undefined)
+      await process.client.execute.grant({ user }).catch((error: unknown) => process.checked(error))
     return id !== undefined
   }
 
@@ -75,7 +76,8 @@ export class User {
           reach.deltasChecked += Number(!reset)
         }
       } catch (error) {
-        if (errorCode(error) !== (process.isClosed ? 'STORE_CLOSED' : 'STORE_MOVED')) throw error
+        if (errorCode(process.checked(error)) !== (process.isClosed ? 'STORE_CLOSED' : 'STORE_MOVED'))
+          throw error
         await sleep(clock, 500)
       }
     }

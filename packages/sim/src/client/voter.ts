@@ -15,9 +15,11 @@ import {
   type StateMachine,
 } from '@quorate/raft'
 import { openStore, type Store, type StoreAuthorization, type StoreOptions } from '@quorate/store'
+import { engineOf, StoreNode } from '@quorate/store/internal'
 import { openLink, RaftOrdering } from '@quorate/store/testing'
 import { networkTransport } from '../machine/network-transport.ts'
 import type { NodeClock } from '../machine/node-clock.ts'
+import { indexPlaceOf } from '../store/index-disk.ts'
 import { type Journal, journal } from './definition.ts'
 import { clusterId, type Site } from './site.ts'
 
@@ -27,6 +29,16 @@ export interface Membership {
   readonly founders?: readonly NodeId[]
   /** @default that of the clients */
   readonly clusterId?: string
+  /** Whether the store has a permanent history, in place of an authorization. @default false */
+  readonly hasHistory?: boolean
+}
+
+const limits = {
+  maxPendingCommands: 2_000,
+  maxBatchBytes: 65_536,
+  maxSteps: 100,
+  maxBytes: 65_536,
+  maxStateBytes: 65_536,
 }
 
 /** A disk with its node, which has the address `id`. */
@@ -66,11 +78,23 @@ export class Voter {
     site.trace(this.id, 'start', `${slowMs} ms for each access`)
     const run = async (): Promise<void> => {
       const log = await this.#openLog(ports, slowMs)
-      const store = await open({ ...ports, log, authorization: this.#authorization })
+      const store =
+        this.#membership.hasHistory === true
+          ? await this.#openWithHistory(ports, log)
+          : await open({ ...ports, log, authorization: this.#authorization })
       if (isAlive()) this.store = store
       throw await store.failed
     }
     run().catch((error: unknown) => isAlive() && site.fail(this.id, error))
+  }
+
+  /** Closes the store, and then ends the process. */
+  async close(): Promise<void> {
+    this.#site.trace(this.id, 'close')
+    await this.store!.close()
+    // A socket delivers what was written before it was closed.
+    await sleep(this.#clock!, 20)
+    this.kill()
   }
 
   /** Ends the process at once. With `isMachineDown`, its connections go silent instead of being reset. */
@@ -96,6 +120,25 @@ export class Voter {
       isAllowed: ({ resourceType, resourceName }) =>
         resourceType !== 'user' || this.store?.image.revoked.get(resourceName) === undefined,
     }
+  }
+
+  /** `openStore` would keep the index on a real disk. */
+  async #openWithHistory(
+    ports: ReturnType<Site['portsOf']>,
+    ordering: RaftOrdering,
+  ): Promise<Store<Journal>> {
+    const host = { node: { disk: this.#storage }, clock: ports.clock }
+    const store = new StoreNode<Journal>({
+      ...ports,
+      engine: engineOf(journal),
+      ordering,
+      limits,
+      commandTimeoutMs: 4_000,
+      indexPlace: indexPlaceOf(host, ports.random, this.#site.reach),
+      wantsHistory: true,
+    })
+    await store.open()
+    return store
   }
 
   async #openLog(ports: ReturnType<Site['portsOf']>, slowMs: number): Promise<RaftOrdering> {

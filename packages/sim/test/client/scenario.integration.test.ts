@@ -14,6 +14,9 @@ t.test('clients are told the truth while nodes restart and change', async (t) =>
     'recoveriesChecked',
     'sessionsOverFailovers',
     'closedClientsChecked',
+    'orderlyRestarts',
+    'clientReads',
+    'eventsDelivered',
   ] as const
   for (const name of expected) t.ok(reach[name] > 0, name)
 })

@@ -4,7 +4,7 @@ function bug(name: string, ...edits: Edit[]): PlantedBug {
   return { name: `client: ${name}`, package: 'store', application: 'client', edits }
 }
 
-/** Bugs in what a client is told. Release 0.8 had all of them. */
+/** Bugs in what a client is told. Release 0.8 or 0.9 had each of them. */
 export const clientBugs: readonly PlantedBug[] = [
   bug('reads from a node that is loading', {
     file: 'assembly/request-handler.ts',
@@ -20,6 +20,16 @@ export const clientBugs: readonly PlantedBug[] = [
     file: 'api/client/node-connections.ts',
     find: 'if (this.isClosed) throw clientClosed()',
     replace: '',
+  }),
+  bug("takes a node's close for its own", {
+    file: 'api/client/steady-node.ts',
+    find: 'isClientClosed(error)',
+    replace: "errorCode(error) === 'STORE_CLOSED'",
+  }),
+  bug("passes on a node's close from a list of consumers", {
+    file: 'api/client/client-reads.ts',
+    find: 'ask: steady.read',
+    replace: 'ask: steady.ask.bind(steady)',
   }),
   bug('keeps searching while it is idle', {
     file: 'api/client/leader-finder.ts',
