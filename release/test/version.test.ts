@@ -33,6 +33,16 @@ t.test(
   },
 )
 
+t.test('versions are ordered by their numbers', async (t) => {
+  const versions = ['0.1.0', '0.2.0', '0.9.0', '0.9.11', '0.10.0', '0.10.1', '1.0.0']
+  for (const [index, version] of versions.entries())
+    t.strictSame(
+      versions.filter((other) => isBelow(other, version)),
+      versions.slice(0, index),
+      version,
+    )
+})
+
 t.test('recording a release raises the version everywhere, and never lowers it', async (t) => {
   const copy = t.testdir()
   for (const file of [constant, ...folders.map((folder) => join(folder, 'package.json'))])

@@ -1,4 +1,11 @@
-import { archive, archiveLineages, archiveOverlap, encryptedArchive, forkedArchive } from './data/archives.ts'
+import {
+  archive,
+  archiveLineages,
+  archiveOverlap,
+  archiveSpans,
+  encryptedArchive,
+  forkedArchive,
+} from './data/archives.ts'
 import { testFixture } from './data/test-fixture.ts'
 
 testFixture('archive', archive)
@@ -6,3 +13,4 @@ testFixture('encrypted-archive', encryptedArchive)
 testFixture('archive-lineages', archiveLineages)
 testFixture('forked-archive', forkedArchive)
 testFixture('archive-overlap', archiveOverlap)
+testFixture('archive-spans', archiveSpans)

@@ -6,6 +6,8 @@ import { fleets } from './data/fleets.ts'
 import { log, logSet, mergedLogs, raft } from './data/logs.ts'
 import { node } from './data/node.ts'
 import { partitions } from './data/partitions.ts'
+import { retargetedReassignment } from './data/reassignment.ts'
+import { awaitedResumePoint } from './data/resume-point.ts'
 import { backup, coordination, migrated, store } from './data/stores.ts'
 import { testFixture } from './data/test-fixture.ts'
 import { transactions } from './data/transactions.ts'
@@ -28,3 +30,5 @@ testFixture('addresses', addresses)
 testFixture('merged-logs', mergedLogs)
 testFixture('abstention', abstention)
 testFixture('abandoned-stop', abandonedStop)
+testFixture('awaited-resume-point', awaitedResumePoint)
+testFixture('retargeted-reassignment', retargetedReassignment)

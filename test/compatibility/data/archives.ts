@@ -13,6 +13,7 @@ import {
   restoreStore,
   type Store,
   type StoreError,
+  type StoreOptions,
 } from '@quorate/store'
 import { until } from '@quorate/testkit'
 import type { Fixture } from './fixture.ts'
@@ -266,4 +267,56 @@ export const archiveOverlap: Fixture = {
     await continueLineage(path, access)
     return contents
   },
+}
+
+/** Where a store keeps its log. Each opening needs options of its own. */
+type Place = () => Pick<StoreOptions, 'indexPath' | 'log' | 'path'>
+
+/** Writes `user` to the archive, after a new base if a snapshot has compacted writes that the archive lacks. */
+async function archiveUser(place: Place, access: ArchiveAccess, user: string, day: number): Promise<void> {
+  await using store = await openStore(shop, {
+    ...place(),
+    archive: access,
+    ...onDay(day),
+    logger: silentLogger,
+  })
+  await keyedPost(store)
+  await archived(store)
+  await addUser(store, user)
+  await archived(store)
+}
+
+/** Leaves one gap in the archive, and a snapshot after which the next opening leaves another. */
+export async function writeSpans(place: Place, path: string): Promise<void> {
+  for (const [index, user] of ['ann', 'bob'].entries()) {
+    await archiveUser(place, plain(path), user, index / 10)
+    await using store = await openStore(shop, {
+      ...place(),
+      ...onDay(index / 10 + 0.05),
+      logger: silentLogger,
+    })
+    await addUser(store, `after-${user}`)
+    await store.snapshot()
+  }
+}
+
+/**
+ * A restore to the start of a gap warns unless the spans of the next base have that point. For the first gap, they are in a recorded
+ * manifest. For the second, the store must have read them from its recorded snapshot.
+ */
+export async function readSpans(place: Place, path: string): Promise<unknown> {
+  const access = plain(path)
+  const lineages = await describeArchive(access)
+  await archiveUser(place, access, 'cyd', readingDay)
+  const gaps = (await describeArchive(access)).flatMap((lineage) => lineage.gaps)
+  assert.deepEqual([lineages[0]!.gaps.length, gaps.length], [1, 2])
+  const restored = []
+  for (const { after } of gaps)
+    restored.push(await restore(join(path, `until-${after.offset}`), { ...access, until: after.offset }))
+  return { lineages, restored }
+}
+
+export const archiveSpans: Fixture = {
+  write: (path) => writeSpans(() => ({ path: join(path, 'store') }), path),
+  read: (path) => readSpans(() => ({ path: join(path, 'store') }), path),
 }

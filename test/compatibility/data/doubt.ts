@@ -7,7 +7,7 @@ import { openStore, type Store } from '@quorate/store'
 import { openPartitionStorage, type PartitionLog } from '../../../packages/broker/src/index.ts'
 import type { Fixture } from './fixture.ts'
 
-const clusterId = 'fixture'
+export const clusterId = 'fixture'
 const brokerIds = [1, 2]
 
 async function append(log: PartitionLog, bytes = 10) {
@@ -47,7 +47,7 @@ async function readPartitions(path: string) {
 }
 
 /** Registers a broker as intact, and unfences it. @returns its epoch */
-async function start({ execute, image }: Store<Controller>, brokerId: number) {
+export async function start({ execute, image }: Store<Controller>, brokerId: number): Promise<number> {
   const previousBrokerEpoch = image.brokers.get(brokerId)?.brokerEpoch ?? -1
   const { brokerEpoch } = await execute.registerBroker({
     brokerId,

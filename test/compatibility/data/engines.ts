@@ -5,6 +5,7 @@ import { postgresql as postgresqlLog, schema } from '@quorate/store-postgresql'
 import { startEtcd } from '@quorate/testkit/etcd'
 import { startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
+import { readSpans, writeSpans } from './archives.ts'
 import { readDiskTables, writeDiskTables } from './disk-tables.ts'
 import type { Fixture } from './fixture.ts'
 import { readHistory, writeHistory } from './histories.ts'
@@ -65,6 +66,12 @@ export const postgresqlHistory: Fixture = onPostgresql(
 export const postgresqlDiskTables: Fixture = onPostgresql(
   (pool, path) => writeDiskTables(indexed(pool, path)),
   (pool, path) => readDiskTables(indexed(pool, path)),
+)
+
+/** A shared log stores the spans apart from the rest of a snapshot. */
+export const postgresqlSpans: Fixture = onPostgresql(
+  (pool, path) => writeSpans(() => indexed(pool, path), path),
+  (pool, path) => readSpans(() => indexed(pool, path), path),
 )
 
 export const etcd: Fixture = {

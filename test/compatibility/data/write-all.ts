@@ -4,14 +4,21 @@ import { join } from 'node:path'
 import { abandonedStop } from './abandoned-stop.ts'
 import { abstention } from './abstention.ts'
 import { addresses } from './addresses.ts'
-import { archive, archiveLineages, archiveOverlap, encryptedArchive, forkedArchive } from './archives.ts'
+import {
+  archive,
+  archiveLineages,
+  archiveOverlap,
+  archiveSpans,
+  encryptedArchive,
+  forkedArchive,
+} from './archives.ts'
 import { consumerFailures, consumerTrial } from './consumer-failures.ts'
 import { consumerOptions } from './consumer-options.ts'
 import { consumers } from './consumers.ts'
 import { coveringIndex } from './covering-index.ts'
 import { diskTables } from './disk-tables.ts'
 import { replicasInDoubt } from './doubt.ts'
-import { etcd, postgresql, postgresqlDiskTables, postgresqlHistory } from './engines.ts'
+import { etcd, postgresql, postgresqlDiskTables, postgresqlHistory, postgresqlSpans } from './engines.ts'
 import { keptOutcomes, keptTags, overtakenConsumers, residue, sweeps } from './erasures.ts'
 import { eventLines } from './event-lines.ts'
 import { toJson } from './fixture.ts'
@@ -20,6 +27,8 @@ import { continuedIndex, history, historyBackup } from './histories.ts'
 import { log, logSet, mergedLogs, raft } from './logs.ts'
 import { node } from './node.ts'
 import { partitions } from './partitions.ts'
+import { retargetedReassignment } from './reassignment.ts'
+import { awaitedResumePoint } from './resume-point.ts'
 import { afterPurge, beforePurge, duringPurge, shedding, storedTags } from './rewrites.ts'
 import { backup, coordination, migrated, store } from './stores.ts'
 import { tableLayout } from './table-layout.ts'
@@ -74,6 +83,10 @@ const fixtures = {
   'merged-logs': mergedLogs,
   abstention,
   'abandoned-stop': abandonedStop,
+  'archive-spans': archiveSpans,
+  'postgresql-spans': postgresqlSpans,
+  'awaited-resume-point': awaitedResumePoint,
+  'retargeted-reassignment': retargetedReassignment,
 }
 
 for (const [name, fixture] of Object.entries(fixtures)) {
