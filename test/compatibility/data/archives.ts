@@ -270,7 +270,7 @@ export const archiveOverlap: Fixture = {
 }
 
 /** Where a store keeps its log. Each opening needs options of its own. */
-type Place = () => Pick<StoreOptions, 'indexPath' | 'log' | 'path'>
+type Place = () => StoreOptions
 
 /** Writes `user` to the archive, after a new base if a snapshot has compacted writes that the archive lacks. */
 async function archiveUser(place: Place, access: ArchiveAccess, user: string, day: number): Promise<void> {
