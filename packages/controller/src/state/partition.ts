@@ -3,7 +3,17 @@ import { z } from 'zod'
 
 const brokerIds = z.array(z.int())
 
-/** The fields of a PartitionRecord. Rare fields come last, because trailing defaults take no space in the log. */
+/**
+ * The fields of a PartitionRecord. Rare fields come last, because trailing defaults take no space in the log.
+ *
+ * Partitions are packed and copied by hand, so a new field is dropped unless it is also added to:
+ *
+ * - `PartitionBuffer.pack`, `read` and `patch`. The flag 128 of `has` is not free: `patch` reads the flags as a varint.
+ * - `PackedReader.partition` and `write`.
+ * - The broker's `localPartition` and `keptPartition`.
+ *
+ * The broker's `partition-fields.test.ts` checks those places. A field that changes also belongs in `PartitionChange`.
+ */
 export const partitionFields = {
   topicId: z.string(),
   partitionId: z.int(),
