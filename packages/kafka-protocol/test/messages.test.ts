@@ -4,24 +4,36 @@ import { array, int32, int64, records, string, struct } from '../src/codec/index
 import { messageCodecs, recordedFrames } from './oracle/message-codecs.ts'
 
 const lines = readFileSync(recordedFrames, 'utf8').trim().split('\n')
-const frameAt = (index: number) => Buffer.from(lines[index]!.split(' ')[2]!, 'base64')
+const frames = new Map(
+  lines.map((line) => [line.replace(/ \S*$/, ''), Buffer.from(line.split(' ')[2]!, 'base64')]),
+)
+const labelOf = ({ name, version }: { name: string; version: number }): string => `${name} ${version}`
+const recorded = messageCodecs.filter((codec) => frames.has(labelOf(codec)))
 const flexible = { version: 0, isFlexible: true }
 
-t.test("every message version re-encodes a frame of Kafka's jar to the same bytes", async (t) => {
-  const encoded = messageCodecs.map(
-    ({ name, version, encode, decode }, index) =>
-      `${name} ${version} ${encode(decode(frameAt(index))).toString('base64')}`,
+t.test('every message version has a recorded frame', async (t) => {
+  t.same(
+    messageCodecs.map(labelOf).filter((label) => !frames.has(label)),
+    [],
+    'record testdata/frames.txt with `pnpm --filter @quorate/kafka-protocol oracle --record`, which needs Java and Maven',
   )
+})
+
+t.test("every message version re-encodes a frame of Kafka's jar to the same bytes", async (t) => {
+  const encoded = recorded.map((codec) => {
+    const label = labelOf(codec)
+    return `${label} ${codec.encode(codec.decode(frames.get(label)!)).toString('base64')}`
+  })
   t.same(encoded, lines)
 })
 
 t.test('every truncated frame is rejected as malformed', async (t) => {
   const outcomes = new Set()
-  for (const [index, { decode }] of messageCodecs.entries()) {
-    const frame = frameAt(index)
+  for (const codec of recorded) {
+    const frame = frames.get(labelOf(codec))!
     for (let length = 0; length < frame.length; length++) {
       try {
-        outcomes.add(decode(frame.subarray(0, length)))
+        outcomes.add(codec.decode(frame.subarray(0, length)))
       } catch (error) {
         outcomes.add((error as { code: string }).code)
       }

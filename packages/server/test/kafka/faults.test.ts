@@ -47,7 +47,7 @@ t.test('every version of every API reports the injected error, and changes nothi
       failed.add(table.name)
     else t.fail(`${table.name} ${version}: ${response}`)
   }
-  t.same(failed, new Set([...topicApis, ...otherApis]))
+  t.same(failed, new Set([...topicApis, ...otherApis]), 'list each API in src/embedded/faults.ts')
   t.equal(kafka.store.offset, offset)
   t.same((await fetchValues(client, sampleTopic)).values, [])
 })

@@ -143,7 +143,7 @@ t.test('every API denies a user without ACLs', async (t) => {
     if (!/[eE]rrorCode":(29|30|31|53)\b|"errorCode":0,"results":\[]/.test(JSON.stringify(response)))
       served.add(`${table.name} ${version}`)
   }
-  t.same([...served], [])
+  t.same([...served], [], 'call `access.denial` in the handler of each API')
 })
 
 t.test('a client above its byte rate is told to wait, and other clients are not', async (t) => {
