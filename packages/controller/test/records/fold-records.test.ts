@@ -1,12 +1,14 @@
 import t from 'tap'
 import {
   BrokerRecord,
+  controller,
   ControllerRecord,
   emptyImage,
   foldRecords,
   imageOffset,
   IsrChange,
 } from '../../src/index.ts'
+import { removals, writes } from '../../src/records/controller-record.ts'
 
 const topic = { type: 'TopicRecord', topicId: 'id', name: 'orders' } as const
 const partition = {
@@ -76,4 +78,21 @@ t.test('an invalid record is rejected, and no record of its call is applied', as
 t.test('the union accepts every record by its name', async (t) => {
   t.same(ControllerRecord.parse(topic), topic)
   t.same(ControllerRecord.parse({ type: 'RemoveAcl', id: 'a' }), { type: 'RemoveAcl', id: 'a' })
+})
+
+t.test('the union has a record for every part of the definition', async (t) => {
+  const parts = Object.entries(controller)
+  t.same(
+    parts.filter(([name, part]) => 'id' in part && !(name in writes)).map(([name]) => name),
+    [],
+    'add each table, value and event to `writes` in controller-record.ts',
+  )
+  // Events remove brokers and topics, and nothing removes a controller.
+  t.same(
+    new Set(
+      parts.filter(([name, { kind }]) => kind === 'table' && !(name in removals)).map(([name]) => name),
+    ),
+    new Set(['brokers', 'controllers', 'topics']),
+    'add each table whose rows a command deletes to `removals` in controller-record.ts',
+  )
 })

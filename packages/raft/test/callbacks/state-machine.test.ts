@@ -1,5 +1,6 @@
 import t, { type Test } from 'tap'
 import { fail, failure, hang, record, reject } from '../../../base/test/support/recorder.ts'
+import type { StateMachine } from '../../src/index.ts'
 import { oneVoter, textsOf } from './voter.ts'
 
 const invalid = { code: 'RAFT_STATE_MACHINE_INVALID' }
@@ -169,7 +170,7 @@ t.test('canSnapshot is asked when a snapshot is due, and not for one that was re
 
 t.test('every method is called with the state machine as `this`', async (t) => {
   const receivers = new Map<string, unknown>()
-  const results = {
+  const results: Record<Exclude<keyof StateMachine, 'awaitsApply'>, unknown> = {
     apply: undefined,
     leadership: undefined,
     snapshot: [],

@@ -1,6 +1,7 @@
 import type { Argument, Command, Option } from 'commander'
 import t from 'tap'
 import { assertPage } from '../../../../test/support/documented-page.ts'
+import { commandOutputs } from '../../src/admin/outputs.ts'
 import { examples, leavesOf } from '../../src/cli/examples.ts'
 import { buildProgram } from '../../src/cli/program.ts'
 
@@ -32,6 +33,16 @@ t.test('every command has an example, which can be typed', async (t) => {
     await program.parseAsync(wordsOf(examples[path]!).slice(1), { from: 'user' })
     t.ok(isRun, path)
   }
+})
+
+t.test('every command with --json has a schema, with four exceptions', async (t) => {
+  // `describe` has one for each subject instead.
+  const withJson = leaves.filter(({ command }) => command.options.some(({ long }) => long === '--json'))
+  t.same(
+    withJson.map(({ path }) => path).filter((path) => !(path in commandOutputs)),
+    ['salvage', 'describe', 'log dump', 'events'],
+    'add each new command to `commandOutputs`: the tests of the output and of compatibility visit only those',
+  )
 })
 
 function argumentText(argument: Argument): string {
@@ -74,7 +85,7 @@ const reference = `# Commands
 The commands of \`quorate\`. This page is generated from the program: \`REWRITE=1 tap packages/server/test/cli/reference.test.ts\`.
 
 - Commands that contact a cluster need the address of a node: \`--bootstrap HOST:PORT,...\`, its alias \`--bootstrap-server\`, or the variable \`BOOTSTRAP\`. \`groups\` needs a Kafka listener; the others need the node's \`listener\` or one of its \`clientListeners\`. \`events\`, \`store\`, \`quorum\` and \`describe quorum\` work on [the store of an application](../production.md).
-- \`--json\` prints one JSON document. \`commandOutputs\` of \`@quorate/server\` has a zod schema for each.
+- \`--json\` prints one JSON document. \`commandOutputs\` of \`@quorate/server\` has a zod schema for each command except \`events\`, \`log dump\` and \`salvage\`.
 - A failure is one line on standard error, \`error CODE: what. What to do.\`: [errors.md](errors.md). 
 - The exit code is 0 on success, 2 for a usage error or a \`topics apply --dry-run\` with changes, 130 after SIGINT or SIGTERM, and 1 for any other failure. \`dev\`, \`start\`, \`watch\` and the interactive \`shell\` exit with 0 when a signal stops them.
 - Control characters in output are printed as escapes, such as \`\\u001b\`.

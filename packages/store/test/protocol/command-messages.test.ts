@@ -23,14 +23,15 @@ t.test('commands of a session arrive as they were sent', async (t) => {
 })
 
 t.test('every kind of reply arrives as it was sent', async (t) => {
-  const replies: BundledReply[] = [
-    { kind: 'answered', answer: Buffer.from('a'), offset: 12 },
-    { kind: 'failed', code: 'STORE_OVERLOADED', message: 'später' },
-    { kind: 'not-leader' },
-    { kind: 'outcome-unknown' },
-    { kind: 'session-expired', offset: 4 },
-    { kind: 'pending' },
-  ]
+  const byKind: Record<BundledReply['kind'], BundledReply> = {
+    answered: { kind: 'answered', answer: Buffer.from('a'), offset: 12 },
+    failed: { kind: 'failed', code: 'STORE_OVERLOADED', message: 'später' },
+    'not-leader': { kind: 'not-leader' },
+    'outcome-unknown': { kind: 'outcome-unknown' },
+    'session-expired': { kind: 'session-expired', offset: 4 },
+    pending: { kind: 'pending' },
+  }
+  const replies = Object.values(byKind)
   t.same(decodeReplies(encodeReplies(replies)), replies)
 })
 
