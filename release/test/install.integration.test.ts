@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
+import { checkGuideTypes } from '../guide-types.ts'
 import { installFromGit } from '../install.ts'
 import { checkBundles, checkCommand, checkEntryPoints, checkExample } from '../installed-project.ts'
 import { frameworks, installFrameworks, runFramework } from '../test-frameworks.ts'
@@ -15,6 +16,7 @@ t.test(
     const project = installFromGit('npm', join(import.meta.dirname, '..', '..'), directory)
     t.doesNotThrow(() => checkExample(project), "the README's example")
     t.doesNotThrow(() => checkEntryPoints(project), 'every entry point')
+    t.doesNotThrow(() => checkGuideTypes(project), "the types of the guides' examples")
     t.doesNotThrow(() => checkBundles(project), 'ESM and CommonJS bundles')
     await t.resolves(checkCommand(project), 'the command')
     installFrameworks(project)
