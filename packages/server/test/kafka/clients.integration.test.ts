@@ -2,6 +2,7 @@
 import * as platformatic from '@platformatic/kafka'
 import { until } from '@quorate/testkit'
 import kafkajsModule from 'kafkajs'
+import { compressions } from '@quorate/kafka-protocol'
 import t from 'tap'
 import { startKafka } from '../../src/embedded/index.ts'
 import { kafkajs } from './support/requests.ts'
@@ -69,7 +70,7 @@ t.test('@platformatic/kafka produces with every codec and consumes in a group', 
     deserializers: platformatic.stringDeserializers,
   })
   t.teardown(() => Promise.all([producer.close(), consumer.close(true)]))
-  for (const [index, compression] of (['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const).entries()) {
+  for (const [index, compression] of compressions.entries()) {
     const messages = numbers(20, 20 * index).map((value) => ({
       topic: 'plt',
       key: `k${value}`,

@@ -27,8 +27,11 @@ async function logIn(user: string, password: string, clientId?: string) {
   return Object.assign(client, { errorCode })
 }
 
+/** The test of the handshake compares this list with the broker's. */
+const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512']
+
 t.test('kafkajs logs in with every mechanism, and not with a wrong password', async (t) => {
-  for (const mechanism of ['plain', 'scram-sha-256', 'scram-sha-512'] as 'plain'[]) {
+  for (const mechanism of mechanisms.map((name) => name.toLowerCase() as 'plain')) {
     const admin = (password: string) =>
       kafkajs(kafka, { sasl: { mechanism, username: 'admin', password }, retry: { retries: 0 } }).admin()
     const accepted = admin('a-secret')
@@ -43,7 +46,6 @@ t.test('kafkajs logs in with every mechanism, and not with a wrong password', as
 
 t.test('SaslHandshake lists the mechanisms, also after a success', async (t) => {
   using client = await wireClient(address)
-  const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512']
   const handshake = (mechanism: string) => client.request(api.SaslHandshake, { mechanism })
   t.same(await handshake('GSSAPI'), { errorCode: KafkaCode.UNSUPPORTED_SASL_MECHANISM, mechanisms })
   t.same(await handshake('PLAIN'), { errorCode: 0, mechanisms })
