@@ -122,6 +122,7 @@ export function replaceClocks(loop: EventLoop, startMs: number): void {
     loop.block(ms)
     return 'timed-out'
   }
+  // oxlint-disable-next-line no-extend-native -- Libraries recognize a date by comparing its constructor with `Date`.
   globalThis.Date = Date.prototype.constructor = new Proxy(Date, {
     construct: (original, parameters, target) =>
       Reflect.construct(original, parameters.length > 0 ? parameters : [original.now()], target),

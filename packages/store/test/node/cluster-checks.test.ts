@@ -27,6 +27,7 @@ function application(valueOf: () => number = () => 0) {
   return { rows, Added, add: command({ Added }, Added.fields, (tx, row) => tx.Added(row)) }
 }
 
+const whileOneIsAway = ['STORE_VOTER_AWAY', 'STORE_NO_LEADER']
 const codesOf = (warnings: readonly { code?: string | undefined }[]) =>
   new Set(warnings.map(({ code }) => code))
 
@@ -127,13 +128,13 @@ t.test('with waitForPeers, empty nodes wait for a peer that has data instead of 
   // Twice the wait for an absent voter.
   await delay(20_000)
   t.equal(two.members.view().leaderId, undefined)
-  t.same(codesOf(nodes.warnings.splice(0)), new Set(['STORE_VOTER_AWAY', 'STORE_NO_LEADER']))
+  t.same(codesOf(nodes.warnings), new Set(whileOneIsAway))
 
   const one = await nodes.open(1, application(), options)
   await until(() => one.members.view().members.filter(({ isVoter }) => isVoter).length === 3)
   await two.barrier()
   t.ok(two.image.rows.get('old'))
-  t.same(nodes.warnings, [])
+  t.same(codesOf(nodes.warnings), new Set(whileOneIsAway))
 })
 
 t.test('both sides of a split cluster report it', async (t) => {
@@ -142,13 +143,12 @@ t.test('both sides of a split cluster report it', async (t) => {
   const [two] = await Promise.all([nodes.open(2), nodes.open(3)])
   await until(() => two.members.view().leaderId !== undefined)
   await two.execute.add({ id: 'new' })
-  nodes.warnings.length = 0
   await nodes.open(1)
 
   const hasReported = (id: Id): boolean =>
     nodes.warnings.some(({ message }) => message.includes(`split: node ${id}`))
   await until(() => ids.every(hasReported))
-  t.same(codesOf(nodes.warnings), new Set(['STORE_CLUSTER_SPLIT']))
+  t.same(codesOf(nodes.warnings), new Set([...whileOneIsAway, 'STORE_CLUSTER_SPLIT']))
 })
 
 t.test('an observer that has outlived a restore reports the other quorum', async (t) => {
