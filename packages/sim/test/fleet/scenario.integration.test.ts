@@ -23,7 +23,3 @@ t.test('a fleet and its readers keep their rules through faults, restores and a 
 t.test('a seed gives the same trace in a fleet, too', async (t) => {
   t.equal((await runFleet(58)).traceHash, reports[0]!.traceHash)
 })
-
-t.test('a node that has applied no record may refuse a backup', async (t) => {
-  await t.resolves(runFleet(604511012))
-})

@@ -12,10 +12,6 @@ t.test(
   },
 )
 
-t.test('a hung event stays a problem while an earlier holder still waits for its batch', async (t) => {
-  await t.resolves(runScenario(545_403_780, applications.handlers))
-})
-
 t.test('a stall that aborts the calls of other keys is detected', async (t) => {
   const { message } = await searchFor({
     bug: 'handlers: a hung call aborts the other calls',

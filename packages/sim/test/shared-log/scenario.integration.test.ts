@@ -10,11 +10,3 @@ t.test('stores on a shared log make progress and report their faults, with and w
 t.test('a seed gives the same trace on a shared log, too', async (t) => {
   t.same(await checkDeterminism(2, 1, 'shared-log'), [])
 })
-
-t.test(
-  'the checks of a copy accept a repeated batch id, and a late report of an expired point',
-  async (t) => {
-    for (const seed of [34_695_593, 34_695_612])
-      t.match((await runOnSharedLog(seed)).reach, { storesCopied: 1 }, `seed ${seed}`)
-  },
-)

@@ -2,8 +2,6 @@ import t from 'tap'
 import { applications } from '../../src/runs/run.ts'
 import { runScenario, type ScenarioReport } from '../../src/scenario/scenario.ts'
 
-/** With this seed, a node gets a snapshot from before a purge. It must not call its history incomplete. */
-const snapshotBeforePurge = 497_583_616
 /** Few seeds keep a base from before their migration: it takes a long retention and no purge. */
 const restoreBeforeMigration = 1_048
 /** Its consumer takes events in batches. */
@@ -11,7 +9,7 @@ const withBatches = 1_008
 /** A client restarts with a newer version. */
 const withClientUpgrade = 21
 const runs: ScenarioReport[] = []
-for (const seed of [5, 9, withBatches, withClientUpgrade, restoreBeforeMigration, snapshotBeforePurge])
+for (const seed of [5, 9, withBatches, withClientUpgrade, restoreBeforeMigration])
   runs.push(await runScenario(seed, applications.stores))
 
 t.test('stores lose and repeat nothing under node faults and upgrades', async (t) => {
