@@ -43,8 +43,9 @@ t.test('a mark follows a write within the interval, and one mark is enough for m
   await clock.advance(999)
   t.strictSame(marks, [])
   await clock.advance(1)
+  // Without the mark, the wait for the file would never end.
+  if (!t.strictSame(marks, [8], 'the mark is put after the interval')) return
   await recorded(path, 8)
-  t.strictSame(marks, [8])
   await clock.advance(5_000)
   t.strictSame(marks, [8], 'and no more while nothing is written')
   await highWater.stop()
@@ -112,6 +113,8 @@ async function blocked(path: string) {
 
 t.test('an unwritable high-water file is counted and reported, and fails the log after 30 s', async (t) => {
   const { log, clock, seen } = await blocked(t.testdir())
+  if (!t.equal(clock.pendingTimers, 2, 'the append has scheduled a mark, beside the housekeeping'))
+    return t.rejects(log.close())
   for (const [attempt, delayMs] of [1_000, 29_000, 1_000].entries()) {
     await log.append([{ payload: Buffer.from('b') }])
     while (clock.pendingTimers < 2) await new Promise(setImmediate)
