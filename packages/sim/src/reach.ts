@@ -130,6 +130,7 @@ const storeReachNames = [
   'archiveGaps',
   'basesExpired',
   'pointsRestored',
+  'migrationSteps',
   'restoresBeforeMigration',
   'restoresAfterMigration',
   'imagesChecked',
@@ -372,7 +373,8 @@ const allNames = [
   ]),
 ]
 
-type ReachName = (typeof allNames)[number]
+/** The name of one counter. */
+export type ReachName = (typeof allNames)[number]
 
 /** How often each thing happened. */
 export type Reach = Record<ReachName, number>

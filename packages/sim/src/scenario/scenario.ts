@@ -96,6 +96,7 @@ async function injectFaults(context: FaultContext, configuration: SwarmConfigura
   if (profile === 'joining') await beginWithoutSome(context)
   const clients = [1, 2, 3].map(() => cluster.application.openClient(random))
   for (let step = 0; step < steps && cluster.monitor.events.events < maxEvents; step += 1) {
+    if (configuration.until?.(cluster.reach) === true) return
     writeSome(cluster, random, maxWrites)
     for (const client of clients) if (random.chance(0.5)) client.step()
     if (random.chance(0.5)) random.pick(cluster.nodes).read()

@@ -4,6 +4,7 @@ import type { ClusterOptions } from '../cluster/cluster-options.ts'
 import type { FaultName } from '../faults/actions.ts'
 import type { CrashOptions, SentKind } from '../faults/crash-after-sending.ts'
 import { messageFaults } from '../faults/message-faults.ts'
+import type { Reach } from '../reach.ts'
 import { chooseFaults, type Profile, profiles } from './profiles.ts'
 
 /** Everything a seed decides. */
@@ -18,6 +19,8 @@ export interface SwarmConfiguration {
   readonly steps: number
   /** No step begins after this many events. @default no limit */
   readonly maxEvents?: number
+  /** No step begins once this holds. With many `steps`, a test gets a situation from any seed. @default never */
+  readonly until?: (reach: Reach) => boolean
   /** Mean length of a step, in milliseconds. */
   readonly stepMs: number
   /** Writes a step makes at most. */

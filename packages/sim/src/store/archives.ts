@@ -26,6 +26,13 @@ interface Frozen {
   readonly atMs: number
 }
 
+/** Choices that a test makes instead of the seed. */
+export interface ForcedArchive {
+  readonly retainMs?: number
+  /** The oldest retained point is restored, beside the random ones. */
+  readonly restoresOldest?: boolean
+}
+
 const engine = engineOf(everyRecord)
 const rule = 'an archive restores every point that it has promised'
 /** Each opens two real stores. */
@@ -46,20 +53,32 @@ export class Archives {
   readonly #reportedGaps = new Set<Offset>()
   readonly #erasures: ErasureModel
   readonly #migration: StampMigration | undefined
+  readonly #forced: ForcedArchive
   readonly #bucket: SimulatedBucket
   readonly #retainMs: number
   readonly #baseIntervalMs: number
   readonly #changes: CommittedChange[] = []
   #frozen: Frozen | undefined
 
-  constructor(options: ApplicationOptions, erasures: ErasureModel, migration: StampMigration | undefined) {
+  constructor(
+    options: ApplicationOptions,
+    erasures: ErasureModel,
+    migration: StampMigration | undefined,
+    forced: ForcedArchive = {},
+  ) {
     const { random, monitor } = options
     this.#options = options
     this.#erasures = erasures
     this.#migration = migration
+    this.#forced = forced
     this.#bucket = new SimulatedBucket(random, () => monitor.nowMs)
-    this.#retainMs = random.pick([40_000, 120_000, 86_400_000])
+    this.#retainMs = forced.retainMs ?? random.pick([40_000, 120_000, 86_400_000])
     this.#baseIntervalMs = random.pick([8_000, 30_000])
+  }
+
+  /** Whether the bucket has ever had a base. */
+  get hasBase(): boolean {
+    return this.#everStoredBases.length > 0
   }
 
   /** The archiver of one process. Its wall clock is right, because retention relies on that. */
@@ -99,8 +118,11 @@ export class Archives {
 
   /** The cluster has converged. A later loss of the majority would change the history. */
   freeze(): void {
-    const bases = [...this.#bucket.everStored].filter((name) => name.startsWith('bases/'))
-    this.#frozen = { objects: new Map(this.#bucket.objects), bases, atMs: this.#wallMs }
+    this.#frozen = {
+      objects: new Map(this.#bucket.objects),
+      bases: this.#everStoredBases,
+      atMs: this.#wallMs,
+    }
   }
 
   /** Restores some points on the real disk. @throws Violation */
@@ -120,10 +142,16 @@ export class Archives {
     await this.#restore({ bucket }, end.offset, end.offset)
     if (kept.length < points.length)
       await this.#restore({ bucket, until: points[0]! }, points[0]!, end.offset)
+    if (this.#forced.restoresOldest === true)
+      await this.#restore({ bucket, until: kept[0]! }, kept[0]!, end.offset)
     for (let count = 1; count < restores; count++) {
       const [until, erasures] = [random.pick(kept), random.pick(['undo', 'repeat'] as const)]
       await this.#restore({ bucket, until, erasures }, until, end.offset)
     }
+  }
+
+  get #everStoredBases(): string[] {
+    return [...this.#bucket.everStored].filter((name) => name.startsWith('bases/'))
   }
 
   get #wallMs(): number {
@@ -144,10 +172,7 @@ export class Archives {
       const folded = changes.reduce((state, { bytes }) => engine.fold(state, bytes, { now: 0 }), engine.empty)
       const model = migrated(folded)
       this.#migration?.checkRows(what, offset, restored.image)
-      const isMigrating = this.#changes.some(({ records }) =>
-        records.some(({ type }) => type === '.migrating'),
-      )
-      if (isMigrating)
+      if (this.#options.monitor.reach.migrationSteps > 0)
         this.#options.monitor.reach[
           model === folded ? 'restoresAfterMigration' : 'restoresBeforeMigration'
         ] += 1

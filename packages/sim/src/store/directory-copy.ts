@@ -39,12 +39,13 @@ export class DirectoryCopy {
   #changesLeft: number
   #isTaken = false
 
-  constructor(options: ApplicationOptions, random: SeededRandom) {
+  /** @param afterChanges - the committed changes that precede the copy, at least */
+  constructor(options: ApplicationOptions, random: SeededRandom, afterChanges: number = random.upTo(400)) {
     const { time, monitor } = options
     this.#options = options
     this.#random = random
     this.#clock = new NodeClock(time, { rate: 1, wallOffsetMs: 0 })
-    this.#changesLeft = random.upTo(400)
+    this.#changesLeft = afterChanges
     this.#archive = new ForkedArchive({
       time,
       random,

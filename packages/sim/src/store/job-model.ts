@@ -40,9 +40,9 @@ export class JobModel {
   #parked: ReadonlySet<Offset> = new Set()
   #startedAt: Offset | undefined
 
-  constructor(reach: Reach, random: SeededRandom) {
+  constructor(reach: Reach, random: SeededRandom, mode: JobModel['mode'] = random.pick(modes)) {
     this.#reach = reach
-    this.mode = random.pick(modes)
+    this.mode = mode
   }
 
   get missing(): string | undefined {

@@ -58,10 +58,10 @@ export class Rollout {
   /** The offset after the change that has written that row. */
   #wideRowEnd: Offset = 0
 
-  constructor(random: SeededRandom, reach: Reach) {
+  constructor(random: SeededRandom, reach: Reach, hasEffects: boolean = random.chance(0.3)) {
     this.#random = random
     this.#reach = reach
-    this.hasEffects = random.chance(0.3)
+    this.hasEffects = hasEffects
     this.labelKey = random.upTo(2)
     this.#unrest = random.pick([0.02, 0.02, 0.06, 0.3])
   }

@@ -52,6 +52,7 @@ export class StampMigration {
   readonly #random: SeededRandom
   /** The rollout begins after this many writes. */
   readonly #after: number
+  readonly #mustWait: () => boolean
   readonly #writes: { readonly offset: Offset; readonly key: number; readonly id: number }[] = []
   /** The nodes whose last process lacked the migration. No other node returns to a definition without it. */
   readonly #unmigrated = new Map<NodeId, StampingProcess>()
@@ -59,14 +60,16 @@ export class StampMigration {
   readonly #announced = new Set<NodeId>()
   #lastId = 0
 
-  constructor(random: SeededRandom) {
+  /** @param mustWait - holds the rollout back. Once it is false, it must stay so. */
+  constructor(random: SeededRandom, mustWait: () => boolean = () => false) {
+    this.#mustWait = mustWait
     this.#random = random
     this.#after = random.pick([3, 10, 25])
   }
 
   /** Whether a process that starts now has the migration. */
   next(process: StampingProcess): boolean {
-    if (this.#writes.length >= this.#after) this.#unmigrated.delete(process.nodeId)
+    if (this.#writes.length >= this.#after && !this.#mustWait()) this.#unmigrated.delete(process.nodeId)
     else this.#unmigrated.set(process.nodeId, process)
     return this.has(process.nodeId)
   }

@@ -1,12 +1,12 @@
 import type { SeededRandom } from '@quorate/base/testing'
 import type { NodeId } from '@quorate/raft'
-import type { ApplicationFactory, Client } from '../cluster/application.ts'
+import type { Application, ApplicationOptions, Client } from '../cluster/application.ts'
 import { swarm, type SwarmConfiguration } from '../scenario/swarm.ts'
-import { Archives } from './archives.ts'
+import { Archives, type ForcedArchive } from './archives.ts'
 import { CommandHistory } from './command-history.ts'
 import { CommittedChanges } from './committed-changes.ts'
 import { Copies } from './copies.ts'
-import { directoryCopyIn } from './directory-copy.ts'
+import { DirectoryCopy, directoryCopyIn } from './directory-copy.ts'
 import { EntityModel } from './entity-model.ts'
 import { ErasureModel } from './erasure-model.ts'
 import { EventModel } from './event-model.ts'
@@ -16,18 +16,34 @@ import { Rollout } from './rollout.ts'
 import { StampMigration } from './stamps.ts'
 import { StoreService } from './store-service.ts'
 
+/** Choices that a test makes instead of the seed. */
+export interface ForcedStores {
+  /** `forked`: the store is copied as soon as it has an archive, which both then use. */
+  readonly archive?: 'forked' | ForcedArchive
+  /** A migration is rolled out, and not before the archive has a base. */
+  readonly migrates?: true
+  readonly erases?: boolean
+  /** See `StoreServiceOptions.historyFrom`. */
+  readonly historyFrom?: number
+  readonly consumer?: JobModel['mode']
+  /** See {@link Rollout.hasEffects}. */
+  readonly hasEffects?: boolean
+}
+
 /** Real stores on the nodes, whose commands are called on any of them. */
-export const stores: ApplicationFactory = (options) => {
+export function stores(options: ApplicationOptions, forced: ForcedStores = {}): Application {
   const { monitor, random } = options
-  const rollout = new Rollout(random, monitor.reach)
+  const rollout = new Rollout(random, monitor.reach, forced.hasEffects)
   const services = new Map<NodeId, StoreService>()
   const history = new CommandHistory()
   const model = new EventModel(monitor.reach)
   const erasures = new ErasureModel(monitor.reach)
   const entities = new EntityModel(monitor.reach, erasures)
-  const jobs = new JobModel(monitor.reach, random)
-  const migration = random.chance(0.4) ? new StampMigration(random) : undefined
-  const archives = random.chance(0.6) ? new Archives(options, erasures, migration) : directoryCopyIn(options)
+  const jobs = new JobModel(monitor.reach, random, forced.consumer)
+  const mustWait = (): boolean =>
+    forced.migrates === true && archives instanceof Archives && !archives.hasBase
+  const migration = (forced.migrates ?? random.chance(0.4)) ? new StampMigration(random, mustWait) : undefined
+  const archives = archivesOf(options, erasures, migration, forced.archive)
   const committed = new CommittedChanges(monitor.reach, (change) => {
     history.onRecords(change.records, change.offset)
     rollout.onCommitted(change)
@@ -36,6 +52,7 @@ export const stores: ApplicationFactory = (options) => {
     entities.onCommitted(change)
     jobs.onCommitted(change)
     archives?.onCommitted(change)
+    if (change.records.some(({ type }) => type === '.migrating')) monitor.reach.migrationSteps += 1
     migration?.onAnnounced(change.announced)
     for (const [index, record] of change.records.entries())
       if (record.type === 'stamped') migration?.onStamped(change.offset + index, record.data)
@@ -55,13 +72,13 @@ export const stores: ApplicationFactory = (options) => {
     handlerFaults: new HandlerFaults(options),
     archives,
     migration,
-    erases: random.chance(0.6),
+    erases: forced.erases ?? random.chance(0.6),
     isOnDisk(node: NodeId): boolean {
       if (!storages.has(node) || random.chance(0.1)) storages.set(node, random.chance(0.5))
       return storages.get(node)!
     },
     nodes: () => [...services.keys()],
-    historyFrom: random.pick([0, 0, 0, 0, 0, 20, 50, 100, 400, Infinity]),
+    historyFrom: forced.historyFrom ?? random.pick([0, 0, 0, 0, 0, 20, 50, 100, 400, Infinity]),
     answered: new Set<string>(),
   }
   return {
@@ -91,6 +108,18 @@ export const stores: ApplicationFactory = (options) => {
     isCopying: () => [...services.values()].some((service) => service.isCurrent && service.isCopying),
     openClient: (random) => new StoreClient(random, rollout, () => [...services.values()]),
   }
+}
+
+function archivesOf(
+  options: ApplicationOptions,
+  erasures: ErasureModel,
+  migration: StampMigration | undefined,
+  forced: ForcedStores['archive'],
+): Archives | DirectoryCopy | undefined {
+  if (forced === 'forked') return new DirectoryCopy(options, options.random, 0)
+  if (forced !== undefined || options.random.chance(0.6))
+    return new Archives(options, erasures, migration, forced)
+  return directoryCopyIn(options)
 }
 
 /** Most runs replace disks, and have few enough faults that rollouts complete. */
