@@ -62,17 +62,28 @@ function crash(site: Site, machine: Machine): void {
 }
 
 /** Replaces any earlier partition. */
-function partition(site: Site, name: string, links: readonly (readonly [number, number])[]): void {
+function partition(
+  site: Site,
+  name: string,
+  links: readonly (readonly [number, number])[],
+  forMs: number = durationMs(site),
+): void {
   const { network, time, reach } = site
   const count = (reach.partitions += 1)
   site.trace(0, 'fault', `partition ${name}`)
   network.heal()
   for (const [from, to] of links) network.block(from, to)
-  time.setTimer(durationMs(site), () => {
+  time.setTimer(forMs, () => {
     if (reach.partitions !== count) return
     site.trace(0, 'fault', 'heal')
     network.heal()
   })
+}
+
+/** Cuts a machine off from all others. @param forMs - @default a random duration */
+export function isolate({ site, machines }: Stage, { id }: Machine, forMs?: number): void {
+  const links = machines.flatMap((other) => [[id, other.id] as const, [other.id, id] as const])
+  partition(site, `isolates ${id}`, links, forMs)
 }
 
 /** Every fault but a restore. A process that has ended is started again by the scenario. */
@@ -107,11 +118,7 @@ export const fleetFaults: readonly ((stage: Stage) => void)[] = [
     partition(site, name, shape(members, site.random))
   },
 
-  (stage) => {
-    const { id } = victimOf(stage)
-    const links = stage.machines.flatMap((other) => [[id, other.id] as const, [other.id, id] as const])
-    partition(stage.site, `isolates ${id}`, links)
-  },
+  (stage) => isolate(stage, victimOf(stage)),
 
   ({ site }) => {
     const { network, random, healthyNetwork, sessionTimeoutMs } = site

@@ -26,7 +26,8 @@ export class Machine {
   #disk: NodeDisk | undefined
   #starts = 0
 
-  constructor(site: Site, id: NodeId, kind: Machine['kind']) {
+  /** @param clockRate - @default a random one that sessions tolerate */
+  constructor(site: Site, id: NodeId, kind: Machine['kind'], clockRate?: number) {
     const { random } = site
     const { min, max } = clockRates
     this.id = id
@@ -34,7 +35,7 @@ export class Machine {
     this.router = kind === 'router' ? new Router(site) : undefined
     this.#site = site
     // A lease that is slightly too long shows only between clocks at the two limits.
-    this.#clockRate = random.pick([min, max, random.between(min, max)])
+    this.#clockRate = clockRate ?? random.pick([min, max, random.between(min, max)])
   }
 
   /** Whether its disk has a history that a restore has replaced. */

@@ -1,8 +1,9 @@
 import { check } from '../checks/violation.ts'
 import type { ScenarioReport } from '../scenario/scenario.ts'
+import { clockRates } from './checks/calls.ts'
 import { idOf } from './checks/model.ts'
 import { groupOf } from './definition.ts'
-import { fleetFaults, leaderOf, pause, type Stage } from './faults.ts'
+import { fleetFaults, isolate, leaderOf, pause, type Stage } from './faults.ts'
 import { Machine } from './machine.ts'
 import { Operator } from './operator.ts'
 import { idsFrom, Site } from './site.ts'
@@ -12,25 +13,40 @@ const faultySessions = 12
 /** Milliseconds that a unit which has failed may wait for its next start. */
 const maxBackoffMs = 30_000
 
+/** What a test adds to the faults of a seed, once the fleet has recovered from those. */
+export interface ForcedFleet {
+  /** The clients have the slowest clocks and the voters the fastest. A client is assigned a unit, and cut off until its session has ended. */
+  readonly isolatesSlowMember?: boolean
+  /** A backup is taken and restored. */
+  readonly restores?: boolean
+}
+
 /**
  * Runs a fleet whose members are voters, observers and clients, beside clients that follow its rows. First anything may fail, and the
  * store may be restored. Then every unit must run, the idle fleet must write nothing, and a failover must end no session.
  *
  * @throws Violation, where a rule is broken
  */
-export async function runFleet(seed: number, print?: (line: string) => void): Promise<ScenarioReport> {
+export async function runFleet(
+  seed: number,
+  print?: (line: string) => void,
+  forced: ForcedFleet = {},
+): Promise<ScenarioReport> {
   const site = new Site(seed, print)
   const { voterIds, observerIds, random } = site
+  const rates = forced.isolatesSlowMember === true ? clockRates : undefined
   const machines = [
-    ...voterIds.map((id) => new Machine(site, id, 'voter')),
+    ...voterIds.map((id) => new Machine(site, id, 'voter', rates?.max)),
     ...observerIds.map((id) => new Machine(site, id, 'observer')),
-    ...idsFrom(201, 2 + random.upTo(2)).map((id) => new Machine(site, id, 'client')),
+    ...idsFrom(201, 2 + random.upTo(2)).map((id) => new Machine(site, id, 'client', rates?.min)),
     ...idsFrom(301, 2).map((id) => new Machine(site, id, 'router')),
   ]
   const stage = { site, machines }
   const operator = new Operator(stage)
   await injectFaults(stage, operator)
   await recover(stage, operator)
+  if (forced.isolatesSlowMember === true) await isolateClient(stage)
+  if (forced.restores === true) await restoreBackup(stage, operator)
   await checkIdle(stage)
   if (voterIds.length > 1) await checkFailover(stage)
   return {
@@ -79,6 +95,27 @@ async function recover(stage: Stage, operator: Operator): Promise<void> {
     machine.host?.clock.resume()
   }
   await converge(stage, () => (operator.isBusy ? 'a command has no outcome' : undefined))
+}
+
+async function isolateClient(stage: Stage): Promise<void> {
+  const { site, machines } = stage
+  const machine = machines.find(({ kind }) => kind === 'client')!
+  const { execute } = machine.client!
+  const unit = 'u99'
+  const assigned = execute.add({ unit }).then(() => execute.move({ unit, to: machine.member!.id }))
+  assigned.catch((error: unknown) => machine.host?.fail('a process of a fleet fails only by a fault', error))
+  await converge(stage)
+  const absenceMs = 1.5 * site.sessionTimeoutMs
+  isolate(stage, machine, absenceMs)
+  await site.run(absenceMs)
+  await converge(stage)
+}
+
+async function restoreBackup(stage: Stage, operator: Operator): Promise<void> {
+  operator.backUp()
+  await stage.site.run(stage.site.sessionTimeoutMs / 10)
+  await operator.restore()
+  await recover(stage, operator)
 }
 
 /** Starts the processes that have ended, and runs until nothing has been missing for a session timeout. */

@@ -2,7 +2,11 @@ import t from 'tap'
 import { runFleet } from '../../src/fleet/scenario.ts'
 import { addReach, noReach } from '../../src/reach.ts'
 
-const reports = [await runFleet(58), await runFleet(63), await runFleet(61)]
+const reports = [
+  await runFleet(1),
+  await runFleet(2, undefined, { isolatesSlowMember: true }),
+  await runFleet(3, undefined, { restores: true }),
+]
 
 t.test('a fleet and its readers keep their rules through faults, restores and a failover', async (t) => {
   const reach = noReach()
@@ -21,5 +25,5 @@ t.test('a fleet and its readers keep their rules through faults, restores and a 
 })
 
 t.test('a seed gives the same trace in a fleet, too', async (t) => {
-  t.equal((await runFleet(58)).traceHash, reports[0]!.traceHash)
+  t.equal((await runFleet(1)).traceHash, reports[0]!.traceHash)
 })
