@@ -2,19 +2,25 @@ import { check } from '../checks/violation.ts'
 import type { SimulatedNode } from '../cluster/node.ts'
 import type { FaultContext } from './fault-context.ts'
 
+/** For how long the voter that keeps its disk is away. */
+export const absences = ['none', 'short', 'long'] as const
+
 /**
  * All bootstrap voters but one lose their disks together, and restart with their original configuration as a majority of empty
  * logs. The survivor keeps running, starts with them, or returns after they have stopped waiting for it.
  *
  * This ends a run: the old quorum's guarantees cannot be kept, and two quorums may coexist.
  */
-export async function loseMajority({ cluster, random, electionTimeoutMs }: FaultContext): Promise<void> {
+export async function loseMajority(
+  { cluster, random, electionTimeoutMs }: FaultContext,
+  forcedAbsence?: (typeof absences)[number],
+): Promise<void> {
   const { monitor, time, firstVoters } = cluster
   const voters = cluster.nodes.filter(({ id }) => firstVoters.some((voter) => voter.id === id))
   const withLog = voters.filter((node) => node.isUp)
   if (voters.length === 1 || withLog.length === 0) return
   const survivor = random.pick(withLog)
-  const absence = random.pick(['none', 'short', 'long'] as const)
+  const absence = forcedAbsence ?? random.pick(absences)
   cluster.traceFault(survivor.id, `the only bootstrap voter that keeps its disk, absence: ${absence}`)
   monitor.endChecks()
   // The bounds below leave no time for slow transfers.

@@ -12,7 +12,9 @@ async function started(): Promise<FaultContext> {
   const tuning = { ...noFaults.tuning, electionTimeoutMs, fetchMaxBytes: 1 }
   const cluster = new Cluster({ ...noFaults, namesDirectories: false, tuning })
   for (const node of cluster.nodes) await node.start()
-  return { cluster, random: seededRandom(1), electionTimeoutMs }
+  // With equal durations, `beginWithoutSome` returns before the partition that it has caused is healed.
+  const random = Object.assign(seededRandom(1), { between: (_from: number, to: number): number => to })
+  return { cluster, random, electionTimeoutMs }
 }
 
 t.test(
