@@ -28,9 +28,12 @@ export interface Plan {
   readonly delayOf: (id: number) => number
 }
 
+/** Choices that a test makes instead of the seed. */
+export type ForcedPlan = Partial<Pick<Plan, 'mode' | 'commits'>>
+
 /** Consecutive seeds go through all modes. */
-export function planOf(seed: number, random: SeededRandom): Plan {
-  const mode = modes[seed % modes.length]!
+export function planOf(seed: number, random: SeededRandom, forced: ForcedPlan = {}): Plan {
+  const mode = forced.mode ?? modes[seed % modes.length]!
   const isScheduled = mode !== 'order' && mode !== 'batch'
   const overflows = mode === 'order' && random.chance(0.25)
   const keys = random.pick([12, 1_000])
@@ -39,7 +42,7 @@ export function planOf(seed: number, random: SeededRandom): Plan {
     mode,
     isScheduled,
     concurrency: mode === 'key' ? 4 : mode === 'dueAt' ? random.pick([1, 4, 4]) : 1,
-    commits: random.chance(0.5),
+    commits: forced.commits ?? random.chance(0.5),
     overflows,
     options: {
       leaseMs: 6_000,

@@ -1,19 +1,19 @@
 import type { NodeId } from '@quorate/raft'
 import { check } from '../checks/violation.ts'
-import type { ApplicationFactory } from '../cluster/application.ts'
+import type { Application, ApplicationOptions } from '../cluster/application.ts'
 import { messageFaults } from '../faults/message-faults.ts'
 import type { ScenarioOptions } from '../scenario/scenario.ts'
 import { swarm, type SwarmConfiguration } from '../scenario/swarm.ts'
 import { CommittedChanges } from '../store/committed-changes.ts'
 import { die, failTogether, hang, overflow, returnOnAbort } from './faults.ts'
 import { Operator } from './operator.ts'
-import { planOf } from './plan.ts'
+import { type ForcedPlan, planOf } from './plan.ts'
 import { TaskModel } from './task-model.ts'
 import { type Shared, Worker } from './worker.ts'
 
-const application: ApplicationFactory = (options) => {
+function application(options: ApplicationOptions, forced?: ForcedPlan): Application {
   const { monitor, random, seed } = options
-  const plan = planOf(seed, random)
+  const plan = planOf(seed, random, forced)
   const model = new TaskModel(plan, monitor)
   const committed = new CommittedChanges(monitor.reach, (change) => model.onCommitted(change))
   const shared: Shared = {
@@ -74,3 +74,8 @@ function configure(seed: number): SwarmConfiguration {
 
 /** One consumer on three stores, whose handler has one fault after another. */
 export const handlers: ScenarioOptions = { application, configure }
+
+/** {@link handlers} with a consumer that the seed does not choose. */
+export function handlersWith(forced: ForcedPlan): ScenarioOptions {
+  return { application: (options) => application(options, forced), configure }
+}

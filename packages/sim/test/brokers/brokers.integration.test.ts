@@ -1,8 +1,8 @@
 import t from 'tap'
 import { type NetworkPartitionName, networkPartitions } from '../../src/brokers/network-partitions.ts'
-import { searchFor } from '../../src/planted/search.ts'
 import { applications } from '../../src/runs/run.ts'
 import { runScenario } from '../../src/scenario/scenario.ts'
+import { findBug } from '../find-bug.ts'
 
 const first = await runScenario(3, applications.brokers)
 
@@ -15,9 +15,9 @@ t.test('a seed gives the same trace with brokers, too', async (t) => {
   t.equal((await runScenario(3, applications.brokers)).traceHash, first.traceHash)
 })
 
-t.test('a broker that keeps serving while isolated is detected within a few seeds', async (t) => {
+t.test('a broker that keeps serving while isolated is detected', async (t) => {
   const bug = 'keeps serving when no controller responds'
-  const { seed, message } = await searchFor({ bug, firstSeed: 1, seeds: 10 })
+  const { seed, message } = await findBug(bug)
   t.ok(seed)
   t.comment(message)
 })

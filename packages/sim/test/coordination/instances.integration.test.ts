@@ -1,7 +1,7 @@
 import t from 'tap'
-import { searchFor } from '../../src/planted/search.ts'
 import { applications } from '../../src/runs/run.ts'
 import { runScenario } from '../../src/scenario/scenario.ts'
+import { findBug } from '../find-bug.ts'
 
 const first = await runScenario(1, applications.instances)
 
@@ -20,8 +20,8 @@ t.test('a seed gives the same trace with instances, too', async (t) => {
   t.equal((await runScenario(1, applications.instances)).traceHash, first.traceHash)
 })
 
-t.test('a service that forgets who claimed a run is detected within a few seeds', async (t) => {
-  const { seed, message } = await searchFor({ bug: 'forgets who claimed a run', firstSeed: 1, seeds: 10 })
+t.test('a service that forgets who claimed a run is detected', async (t) => {
+  const { seed, message } = await findBug('forgets who claimed a run')
   t.ok(seed)
   t.comment(message)
 })

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { searchFor } from '../../src/planted/search.ts'
+import { findBug } from '../find-bug.ts'
 
-t.test('a store that answers a command before it is committed is detected within a few seeds', async (t) => {
+t.test('a store that answers a command before it is committed is detected', async (t) => {
   const bug = 'answers a command before it is committed'
-  const { seed, message } = await searchFor({ bug, firstSeed: 1, seeds: 10 })
+  const { seed, message } = await findBug(bug)
   t.ok(seed)
   t.comment(message)
 })

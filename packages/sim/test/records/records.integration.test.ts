@@ -1,9 +1,9 @@
 import t from 'tap'
 import { type NetworkPartitionName, networkPartitions } from '../../src/brokers/network-partitions.ts'
-import { searchFor } from '../../src/planted/search.ts'
 import { checkDeterminism } from '../../src/runs/determinism.ts'
 import { applications } from '../../src/runs/run.ts'
 import { runScenario } from '../../src/scenario/scenario.ts'
+import { findBug } from '../find-bug.ts'
 
 t.test('records survive each network partition', async (t) => {
   for (const name of Object.keys(networkPartitions) as NetworkPartitionName[]) {
@@ -16,7 +16,7 @@ t.test('a seed with records and all faults gives the same trace twice', async (t
   t.same(await checkDeterminism(1, 1, 'records'), [])
 })
 
-t.test('an acknowledgement before the high watermark is found within a few seeds', async (t) => {
+t.test('an acknowledgement before the high watermark is found', async (t) => {
   const bug = 'records: acknowledges acks=all before the high watermark'
-  t.match(await searchFor({ bug, firstSeed: 1, seeds: 5 }), { message: /committed record/ })
+  t.match(await findBug(bug), { message: /committed record/ })
 })

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { searchFor } from '../../src/planted/search.ts'
 import { applications } from '../../src/runs/run.ts'
 import { runScenario } from '../../src/scenario/scenario.ts'
+import { findBug } from '../find-bug.ts'
 
 t.test('a seed with transactions and all faults commits, and gives the same trace twice', async (t) => {
   const first = await runScenario(4, applications.transactions)
@@ -9,9 +9,9 @@ t.test('a seed with transactions and all faults commits, and gives the same trac
   t.equal((await runScenario(4, applications.transactions)).traceHash, first.traceHash)
 })
 
-t.test('an abort that is not recorded is found within a few seeds', async (t) => {
+t.test('an abort that is not recorded is found', async (t) => {
   const bug = 'transactions: an abort is not recorded'
-  t.match(await searchFor({ bug, firstSeed: 1, seeds: 5 }), {
+  t.match(await findBug(bug), {
     message: /only committed transactions are read/,
   })
 })
