@@ -1,5 +1,4 @@
 // Virtual time.
-import { randomInt } from 'node:crypto'
 import { seededRandom } from '@quorate/base/testing'
 import { createMemorySnapshotDirectory, openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import t from 'tap'
@@ -83,7 +82,7 @@ function stateOf({ image }: Store<typeof bank>): unknown {
   return { balances: [...image.accounts].map(({ name, balance }) => [name, balance]), total: image.total }
 }
 
-const seed = randomInt(2 ** 31)
+const seed = Number(process.env['SEED'] ?? 1)
 
 t.test(
   `20,000 random commands leave what a plain map has, in the image and after every way to load it (seed ${seed})`,
