@@ -25,7 +25,7 @@ t.test('a deposed leader that gets its committed proposal in a snapshot does not
     const applied: string[] = []
     const log = await openMemoryLog()
     const write = log.write.bind(log)
-    log.write = (change) => write(change).finally(() => synced)
+    log.write = (change) => write(change).then(() => synced)
     const raft = openRaft({
       ...node(id),
       log,
