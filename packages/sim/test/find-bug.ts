@@ -5,6 +5,6 @@ import { searchFor } from '../src/planted/search.ts'
 export const searchedSeeds = 100
 
 /** Injects `bug`, and runs seeds until one breaks a rule. */
-export function findBug(bug: string): Promise<SearchResult> {
-  return searchFor({ bug, firstSeed: 1, seeds: searchedSeeds })
+export function findBug(bug: string, firstSeed: number = 1): Promise<SearchResult> {
+  return searchFor({ bug, firstSeed, seeds: searchedSeeds })
 }
