@@ -31,10 +31,14 @@ export interface Result {
 
 /** Runs controllers and brokers as processes, breaks them and their links under writes, and checks every response. */
 export function runCampaign(
-  options: CampaignOptions & { readonly clients?: number },
+  options: CampaignOptions & Pick<BreakOptions, 'required'> & { readonly clients?: number },
 ): Promise<Result & ClusterFaults> {
   return runUnderWrites(options, (target) =>
-    breakCluster({ ...target, signal: AbortSignal.timeout(options.minutes * 60_000) }),
+    breakCluster({
+      ...target,
+      required: options.required,
+      signal: AbortSignal.timeout(options.minutes * 60_000),
+    }),
   )
 }
 

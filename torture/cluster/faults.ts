@@ -19,6 +19,8 @@ export interface BreakOptions {
   readonly activeId: () => number | undefined
   readonly random: Random
   readonly signal: AbortSignal
+  /** The faults continue after the signal until each of these has happened. */
+  readonly required?: readonly (keyof ClusterFaults)[] | undefined
 }
 
 /** Milliseconds between two faults, at least and at most. */
@@ -30,7 +32,7 @@ const mostAtOnce = 2
 
 /** Breaks processes and links until the signal aborts, and leaves all of them whole. @throws Error if a node does not start again */
 export async function breakCluster(options: BreakOptions): Promise<ClusterFaults> {
-  const { cluster, client, activeId, random, signal } = options
+  const { cluster, client, activeId, random, signal, required = [] } = options
   const counts: ClusterFaults = { kills: 0, stops: 0, restarts: 0, transfers: 0, leaders: 0, cuts: 0 }
   /** Nodes that something is done to. */
   const broken = new Set<Node>()
@@ -45,7 +47,7 @@ export async function breakCluster(options: BreakOptions): Promise<ClusterFaults
     underWay.add(done)
   }
 
-  while (!signal.aborted && failures.length === 0) {
+  while ((!signal.aborted || required.some((kind) => counts[kind] === 0)) && failures.length === 0) {
     await delay(random.between(...pauseMs))
     const [kind, mayEndQuorum] = [random.between(1, 100), random.chance(10)]
     // Where a controller is gone the others are mostly spared, or nothing would ever be decided.

@@ -5,7 +5,8 @@ t.test('a cluster that is broken loses nothing, does nothing twice, and recovers
   const { calls, kills, cuts, images, violations } = await runCampaign({
     nodes: 3,
     minutes: 0.1,
-    seed: 863,
+    seed: 1,
+    required: ['kills', 'cuts'],
     directory: t.testdir(),
     clients: 2,
   })
