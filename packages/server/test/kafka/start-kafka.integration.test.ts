@@ -1,6 +1,6 @@
-import { execFile } from 'node:child_process'
+// Virtual time.
+import { execFileSync } from 'node:child_process'
 import { readdir } from 'node:fs/promises'
-import { promisify } from 'node:util'
 import * as api from '@quorate/kafka-protocol/messages'
 import { until } from '@quorate/testkit'
 import t from 'tap'
@@ -26,7 +26,6 @@ t.test('records, offsets and group membership survive the loss of their brokers'
   await using kafka = await startKafka({
     brokers: 3,
     topics: ['t'],
-    sessionTimeoutMs: 1_500,
     settings: { offsetsTopicPartitions: 1 },
   })
   const leader = kafka.leaderOf('t')!
@@ -61,7 +60,7 @@ t.test('records, offsets and group membership survive the loss of their brokers'
 })
 
 t.test('an isolated broker acknowledges nothing with acks=all, stops serving, and comes back', async (t) => {
-  await using kafka = await startKafka({ brokers: 2, topics: ['t'], sessionTimeoutMs: 1_500 })
+  await using kafka = await startKafka({ brokers: 2, topics: ['t'] })
   const leader = kafka.leaderOf('t')!
   using client = await connect(kafka, leader)
   await produce(client, 't', batchOf(['kept']))
@@ -102,8 +101,9 @@ t.test('a process exits on its own after closing, and after a failed start', asy
     await new Promise(setImmediate)
     console.log(process.getActiveResourcesInfo().filter((name) => name !== 'PipeWrap').join() || 'no handles')`
   const env = { ...process.env, TMPDIR: temporary, NODE_OPTIONS: '' }
-  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], {
+  const stdout = execFileSync(process.execPath, ['--input-type=module', '-e', program], {
     env,
+    encoding: 'utf8',
   })
   t.same(stdout.trim().split('\n'), ['TRANSPORT_ADDRESS_IN_USE', 'INVALID_TOPIC_EXCEPTION', 'no handles'])
   t.same(await readdir(temporary), [])

@@ -1,3 +1,4 @@
+// Virtual time.
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { encodeBatch, splitBatches } from '@quorate/kafka-protocol'
@@ -26,7 +27,6 @@ async function brokerWith(t: Test, replication: StartKafkaOptions['replication']
     topics: ['t', 'idle'],
     replication,
     settings: { groupInitialRebalanceDelayMs: 600_000 },
-    sessionTimeoutMs: 60_000,
   })
   t.teardown(() => kafka.close())
   const port = Number(kafka.bootstrapServers[0]!.split(':')[1])
