@@ -1,9 +1,11 @@
 // Virtual time.
+import { setTimeout as delay } from 'node:timers/promises'
 import { AclOperation, ResourceType, supportedFeatures } from '@quorate/controller'
 import { kafkaCodeName, readBatchHeader, splitBatches } from '@quorate/kafka-protocol'
 import * as api from '@quorate/kafka-protocol/messages'
 import { until } from '@quorate/testkit'
 import t from 'tap'
+import { MarkerWriter } from '../../../kafka/src/coordinator/marker-writer.ts'
 import { startKafka } from '../../src/embedded/index.ts'
 import { batchOf, errorsOf, produce, produceRequest, transactionalProducer } from './support/requests.ts'
 import { type WireClient, wireClient } from './support/wire-client.ts'
@@ -109,6 +111,14 @@ t.test('a batch outside a transaction is refused, so it cannot hang', async (t) 
 t.test(
   'under KIP-890, a batch adds its partition, also while the previous markers are written',
   async (t) => {
+    const serve = Reflect.get(MarkerWriter.prototype, 'serve')
+    t.capture(
+      MarkerWriter.prototype,
+      'serve',
+      function (this: MarkerWriter, ...args: Parameters<typeof serve>) {
+        return delay(100).then(() => serve.apply(this, args))
+      },
+    )
     const producer = await transactionalProducer(client, 'kip890')
     const first = { ...producer }
     for (let count = 0; count < 20; count++) {
