@@ -37,7 +37,10 @@ async function loseTwoDisks(
 t.test('two empty disks of three begin nothing while the third node lives, which can be saved', async (t) => {
   const path = t.testdir()
   const open = await loseTwoDisks(path)
-  const nodes = await Promise.all([open(1), open(2), open(3)])
+  const empty = await Promise.all([open(2), open(3)])
+  // They have each other's votes before node 1 responds. This is half the wait for an absent voter.
+  await delay(5_000)
+  const nodes = [await open(1), ...empty]
   // Twice the wait for an absent voter.
   await delay(20_000)
   for (const node of nodes) {
@@ -55,7 +58,7 @@ t.test('two empty disks of three begin nothing while the third node lives, which
     nodes[id - 1] = node
   }
   await saved.close()
-  await nodes[1].execute.add({ id: 2, name: 'bob' })
+  await nodes[1]!.execute.add({ id: 2, name: 'bob' })
   for (const node of nodes.slice(1)) await node.close()
 })
 

@@ -38,7 +38,8 @@ for (const [name, options] of Object.entries({ 'with the option': permanent, 'wi
 
 t.test('the first point of an archive has the first event of a new quorum', async (t) => {
   const bucket = new MemoryBucket()
-  const { store, root } = await newQuorum(t, { ...permanent, archive: { bucket }, commandTimeoutMs: 20_000 })
+  // The history begins after 30 s. Until then, a premature base would be written, and reported even by a follower.
+  const { store, root } = await newQuorum(t, { ...permanent, archive: { bucket }, commandTimeoutMs: 120_000 })
   const offset = await archived(store)
   await using restored = await restoreStore(people, { bucket, until: offset }, { path: `${root}/restored` })
   t.same(await textsOf(restored), ['first'])

@@ -62,10 +62,11 @@ t.test('reads return to a distant peer without going back', async (t) => {
   const counts: number[] = []
   delays['n1'] = () => sleep(150)
   await open(1)
-  for (const id of range(100)) {
+  // The peer becomes ready during these five seconds, and stays several writes behind.
+  for (const id of range(200)) {
     await client.execute.put({ id, text: '' })
     counts.push(await read())
-    await sleep(10)
+    await sleep(25)
   }
   t.same(
     counts,

@@ -10,6 +10,7 @@ import type { Any } from '../../../src/schema/definition/any.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
 
 /** No wait ends by its timeout within a test. */
+const longWaits = { commandTimeoutMs: 60_000 }
 const of = (account: string | number) => ({ tags: [`account:${account}`] })
 const done = { done: true, value: undefined }
 
@@ -25,9 +26,12 @@ async function open(t: Test, place: string) {
     peers,
     path: t.testdir(),
     history: 'permanent',
+    ...longWaits,
   })
   const store: Any =
-    place === 'a node' ? node : await (place === 'a client' ? connectStore : openStore)(ledger, { peers })
+    place === 'a node'
+      ? node
+      : await (place === 'a client' ? connectStore : openStore)(ledger, { peers, ...longWaits })
   opened.push(store, node)
   await store.execute.deposit({ account: 'first', cents: 0 })
   await centsOf(store.events(of('first')))
@@ -103,17 +107,16 @@ for (const place of ['a client', 'an observer']) {
 
 t.test('an event for thousands of subscribers, and a long scan, yield to the event loop', async (t) => {
   const { store, counts } = await open(t, 'a node')
-  let delivered = 0
-  const firsts = range(0, 2_000).map(() =>
-    store
-      .subscribe(of('ann'))
-      .next()
-      .then(() => delivered++),
-  )
+  let [inTurn, most] = [0, 0]
+  const onDelivery = (): void => {
+    if (inTurn === 0) setImmediate(() => (inTurn = 0))
+    most = Math.max(most, ++inTurn)
+  }
+  const firsts = range(0, 2_000).map(() => store.subscribe(of('ann')).next().then(onDelivery))
   await until(() => counts.waiting === firsts.length)
   await store.execute.deposit({ account: 'ann', cents: 1 })
-  t.ok(delivered < 500, `${delivered} came before the result`)
   await Promise.all(firsts)
+  t.ok(most < 500, `${most} deliveries in one turn`)
 
   await store.execute.depositMany({ account: 'bob', cents: 0, count: 3_000 })
   let [read, readInFirstTurn] = [0, Infinity]
