@@ -49,10 +49,11 @@ t.test('timers fire in order, unless they are cleared or aborted', async (t) => 
   const interval = setInterval(note, 30, 'interval')
   clearTimeout(setTimeout(note, 10, 'cleared'))
   setTimeout(note, 0, 'timeout')
+  setTimeout(note, 2 ** 31, 'overflow')
   setImmediate(note, 'immediate')
   await t.rejects(delay(100, 0, { signal: AbortSignal.timeout(70) }), { cause: { name: 'TimeoutError' } })
   clearInterval(interval)
-  t.same(fired, ['immediate', 'timeout', 'interval', 'refreshed', 'interval'])
+  t.same(fired, ['immediate', 'timeout', 'overflow', 'interval', 'refreshed', 'interval'])
 })
 
 t.test('a timer runs in the context that set it', async (t) => {

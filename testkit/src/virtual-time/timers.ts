@@ -50,8 +50,8 @@ class Timer {
 }
 
 export function replaceTimers(loop: EventLoop): void {
-  // As in Node.js, a timeout takes at least a millisecond. Where events take no time, delays are exact too.
-  const delayOf = (ms = 0): number => Math.max(ms || 0, loop.eventMs > 0 ? 1 : 0)
+  // As in Node.js, a timeout takes at least a millisecond, and one that overflows takes that too. Where events take no time, it may be shorter.
+  const delayOf = (ms = 0): number => Math.max(ms < 2 ** 31 ? ms : 0, loop.eventMs > 0 ? 1 : 0)
   const clear = (timer?: Partial<Disposable> | null): void => timer?.[Symbol.dispose]?.()
   const callbacks = {
     setTimeout: (callback: Callback, ms?: number, ...rest: unknown[]): Timer =>
@@ -119,6 +119,7 @@ export function replaceClocks(loop: EventLoop, startMs: number): void {
   Date.now = () => startMs + Math.floor(loop.nowMs)
   // Without another thread, this is a synchronous sleep.
   Atomics.wait = (_array, _index, _value, ms = Infinity) => {
+    if (ms === Infinity) throw new Error('no other thread can end this wait')
     loop.block(ms)
     return 'timed-out'
   }
