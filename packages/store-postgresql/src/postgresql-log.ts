@@ -46,7 +46,8 @@ export class PostgresqlLog implements PagedSharedLog {
   readonly #unconfirmed = new Map<number, Unconfirmed>()
   /** The timeline of the server at the last read, and the one that the store has accepted. */
   #timelines = { current: 0, accepted: 0 }
-  #acceptances = 0
+  /** How many reads have begun, and how many of them are not newer than `#timelines`. */
+  readonly #reads = { begun: 0, outdated: 0 }
   /** The lead of the server's clock over this process's monotonic one, at the last read. */
   #leadMs: number | undefined
   #found: { readonly tables: Tables; readonly statements: Statements } | undefined
@@ -87,7 +88,7 @@ export class PostgresqlLog implements PagedSharedLog {
     const { current } = this.#timelines
     await this.#connections.transaction(this.#timeoutMs, (query) => query(this.#bind('setTimeline', current)))
     this.#timelines = { ...this.#timelines, accepted: current }
-    this.#acceptances += 1
+    this.#reads.outdated = this.#reads.begun
   }
 
   /** No notification arrives through a pooler in transaction mode. */
@@ -130,15 +131,16 @@ export class PostgresqlLog implements PagedSharedLog {
   }
 
   async readPage(number: number): Promise<LogPage> {
-    const acceptances = this.#acceptances
+    const sequence = ++this.#reads.begun
     const result = await this.#query('read', number)
     const page = pageOf(result)
     this.#leadMs = 1_000 * Number(result.rows[0]?.['seconds']) - systemClock.now()
-    const current = Number(result.rows[0]?.['timeline'])
-    // A read that overlaps `acceptRollback` may have the former row, and the offsets would advance a second time.
-    const accepted =
-      acceptances === this.#acceptances ? result.rows[0]?.['accepted'] : this.#timelines.accepted
-    this.#timelines = { current, accepted: current && Number(accepted ?? current) }
+    // A late response could undo an acceptance, and the offsets would advance again. Each append checks the timeline itself.
+    if (sequence > this.#reads.outdated) {
+      this.#reads.outdated = sequence
+      const current = Number(result.rows[0]?.['timeline'])
+      this.#timelines = { current, accepted: current && Number(result.rows[0]?.['accepted'] ?? current) }
+    }
     if (this.#unconfirmed.size > 0) await this.#settle(page.entries, number)
     return page
   }

@@ -16,22 +16,30 @@ t.test('a read from before the acceptance of a failover does not undo it', { ski
     await pool.query(`update quorate_log set id = id + 1 where store = 'a/timeline'`)
     await log.readPage(0)
   }
-  await failOver()
-  t.ok(log.mayBeRolledBack)
-
   const query = Reflect.get(Connections.prototype, 'query')
-  const delayed = t.capture(
-    Connections.prototype,
-    'query',
-    async function (this: Connections, ...args: Parameters<typeof query>) {
-      const result = await query.apply(this, args)
-      await log.acceptRollback()
-      return result
+  const acceptances = {
+    'by this process': () => log.acceptRollback(),
+    async 'by another process'() {
+      await pool.query("update quorate_log set id = id - 1 where store = 'a/timeline'")
+      await log.readPage(0)
     },
-  )
-  await log.readPage(0)
-  delayed.restore()
-  t.notOk(log.mayBeRolledBack, 'the offsets do not advance again')
+  }
+  for (const [by, accept] of Object.entries(acceptances)) {
+    await failOver()
+    t.ok(log.mayBeRolledBack)
+    const delayed = t.capture(
+      Connections.prototype,
+      'query',
+      async function (this: Connections, ...args: Parameters<typeof query>) {
+        const result = await query.apply(this, args)
+        delayed.restore()
+        await accept()
+        return result
+      },
+    )
+    await log.readPage(0)
+    t.notOk(log.mayBeRolledBack, by)
+  }
 
   await failOver()
   t.ok(log.mayBeRolledBack, 'the next failover is noticed')
