@@ -2,11 +2,11 @@ import { systemClock } from '@quorate/base'
 import { Sessions } from '../node/replica/sessions.ts'
 import { writeReplicated } from '../node/replica/snapshot.ts'
 import type { Complete, Definition, Image, RecordOf, RowChanges } from '../schema/definition/parts.ts'
-import { engineOf, imageState } from '../state-machine/engine.ts'
-import type { State } from '../state-machine/image/state.ts'
+import { engineOf } from '../state-machine/engine.ts'
 import { encodeBackup } from './backup/backup-format.ts'
 import { type BackupDestination, type BackupSource, writeDestination } from './backup/backup-io.ts'
 import { readBackup } from './backup/read-backup.ts'
+import { OwnState } from './own-state.ts'
 
 /** The pure core of a store: the same fold that every node runs, without log, disk or network. */
 export interface StateMachine<D extends Definition> {
@@ -38,28 +38,22 @@ export interface StateMachine<D extends Definition> {
 }
 
 /**
- * Returns the state machine of a definition. It accepts its own images and those of any store of the same definition, and
- * throws a TypeError for anything else.
+ * Returns the state machine of a definition. It accepts its own images and those of any store of the same definition.
+ * `offsetOf` and `changes` also accept the images of a definition that has further parts. Anything else throws a TypeError.
  *
  * @throws STORE_DEFINITION_INVALID
  */
 export function stateMachineOf<D extends Definition>(definition: D & Complete<D>): StateMachine<D> {
   const engine = engineOf<D>(definition)
-  const stateOf = (image: Image<D>): State => {
-    const state = (image as { readonly [imageState]?: State } | undefined)?.[imageState]
-    if (state?.images.length === engine.empty.images.length) return state
-    throw new TypeError(
-      'expected an image of this definition: the empty image, the result of a fold, or store.image',
-    )
-  }
+  const own = new OwnState(engine)
   return {
     empty: engine.imageOf(engine.migrated(engine.empty)),
     fold: (image, records, { now = 0 } = {}) =>
-      engine.imageOf(engine.fold(stateOf(image), engine.encodeRecords(records), { now })),
-    offsetOf: (image) => stateOf(image).offset,
-    changes: (older, newer) => engine.changes(stateOf(older), stateOf(newer)),
+      engine.imageOf(engine.fold(own.whole(image, 'a fold'), engine.encodeRecords(records), { now })),
+    offsetOf: (image) => own.within(image).offset,
+    changes: (older, newer) => engine.changes(own.within(older), own.within(newer)),
     async save(image, to) {
-      const state = stateOf(image)
+      const state = own.whole(image, 'save')
       const header = { offset: state.offset, createdAtMs: systemClock.wallTime(), outline: engine.outline }
       const noStore = {
         last: { id: 0, now: 0 },

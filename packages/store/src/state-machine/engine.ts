@@ -41,6 +41,8 @@ import { beginLineage, lineageCommand } from './system/lineage-command.ts'
 
 /** The hidden property of an image that holds its {@link State}. */
 export const imageState = Symbol('state')
+/** The hidden property of an image that holds the {@link Engine} of its definition. */
+export const imageEngine = Symbol('engine')
 
 /** A command call, as it is sent. */
 export interface Request {
@@ -186,7 +188,13 @@ export class Engine<D extends Definition = Definition> {
     if (this.#shown?.state === state) return this.#shown.image
     const { handlers, plan } = this.#compiled
     const view = (handler: PartHandler): unknown => handler.view?.(state.images[handler.slot.index])
-    const image = byScope(handlers, plan.root, view, Object.defineProperty({}, imageState, { value: state }))
+    const hidden = Object.defineProperty({}, imageState, { value: state })
+    const image = byScope(
+      handlers,
+      plan.root,
+      view,
+      Object.defineProperty(hidden, imageEngine, { value: this }),
+    )
     this.#shown = { state, image: image as Image<D> }
     return this.#shown.image
   }

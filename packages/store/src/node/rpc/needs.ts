@@ -35,6 +35,10 @@ export class Needs {
     const { command } = request
     const input = this.#engine.decodeInput(request)
     const own = input === undefined ? [] : this.#authorization.commandNeeds({ principal, command, input })
+    if (own === undefined)
+      throw new TypeError(
+        `commandNeeds returned undefined for '${command}'; it must cover every command of the definition`,
+      )
     return [...own, ...this.#ofCall(request, request.advance?.name)]
   }
 
