@@ -14,6 +14,7 @@ import { ReplicaManager } from './replica-manager.ts'
 import type { Replicas } from './replicas/replicas.ts'
 import { fetchSessions } from './replication/handlers.ts'
 import type { FetchSessions } from './replication/fetch-sessions.ts'
+import { ConfirmedIsrs } from './replication/confirmed-isrs.ts'
 import { DirectoryAssignments } from './replication/directory-assignments.ts'
 import { InSyncSets } from './replication/in-sync-sets.ts'
 import type { LocalPartitions } from './delta-applier/local-partitions.ts'
@@ -26,7 +27,7 @@ export interface Broker extends AsyncDisposable {
   readonly state: BrokerStateName
   /** The epoch of its registration; `undefined` while it has none. */
   readonly brokerEpoch: number | undefined
-  /** The partitions it has a replica of, and its role in each. */
+  /** The partitions it has a replica of, and its role in each. It stays current while a publisher keeps throwing. */
   readonly partitions: LocalPartitions
   /** The records of those partitions; `undefined` without the `replication` option. */
   readonly replicas: Replicas | undefined
@@ -72,9 +73,11 @@ export interface Broker extends AsyncDisposable {
 /**
  * Starts a broker. It registers and catches up in the background; `ready` waits for both.
  *
- * @throws TypeError for invalid options
+ * @throws TypeError for invalid options, or if the store's definition does not have the controller's parts at its top level
  */
-export async function openBroker(options: BrokerOptions<ControllerChannel>): Promise<Broker> {
+export async function openBroker<D extends Controller = Controller>(
+  options: BrokerOptions<ControllerChannel<D>, NoInfer<D>>,
+): Promise<Broker> {
   return new ClusterBroker(parseBrokerOptions(options))
 }
 
@@ -83,6 +86,7 @@ class ClusterBroker implements Broker {
   readonly #logger: Logger
   readonly #partitions: PartitionTable
   readonly #records: ReplicaManager | undefined
+  readonly #confirmed: ConfirmedIsrs | undefined
   readonly #inSyncSets: InSyncSets
   readonly #driver: LifecycleDriver
   readonly #gauges: Gauges
@@ -95,7 +99,7 @@ class ClusterBroker implements Broker {
   #error: Error | undefined
 
   constructor(options: ParsedBrokerOptions) {
-    const { id, store, clock, random, minRetryBackoffMs, maxRetryBackoffMs } = options
+    const { id, store, clock, random, isCaughtUp, minRetryBackoffMs, maxRetryBackoffMs } = options
     const logger = childLogger(options.logger, { broker: id })
     const incarnationId = randomId(random)
     this.id = id
@@ -109,6 +113,7 @@ class ClusterBroker implements Broker {
         listeners: options.endPoints,
         rack: options.rack ?? null,
         logDirs: options.logDirs,
+        confirmsIsr: isCaughtUp !== undefined,
         storage: options.replication && {
           claim: (claim) => this.#records!.claimStorage(claim),
           hasKeptLogs: () => this.#records!.replicas.keptLogs.list().length > 0,
@@ -133,16 +138,17 @@ class ClusterBroker implements Broker {
         this.#gauges.increment(change > 0 ? 'broker_isr_expands' : 'broker_isr_shrinks'),
     })
     this.#records = this.#replicaManager(options, () => directories.send())
+    const retryBackoff = { minMs: minRetryBackoffMs, maxMs: maxRetryBackoffMs }
+    const isrOptions = { brokerId: id, clock, random, logger, retryBackoff }
+    this.#confirmed =
+      isCaughtUp &&
+      new ConfirmedIsrs({ ...isrOptions, isCaughtUp, onProposal: (name) => this.#inSyncSets.submit(name) })
     this.#inSyncSets = new InSyncSets({
-      proposer: this.#records?.proposer,
-      brokerId: id,
+      ...isrOptions,
+      proposer: this.#records?.proposer ?? this.#confirmed,
       brokerEpoch: () => this.#driver.brokerEpoch,
       partitions: this.#partitions,
       store,
-      clock,
-      random,
-      logger,
-      retryBackoff: { minMs: minRetryBackoffMs, maxMs: maxRetryBackoffMs },
     })
     const directories: DirectoryAssignments = new DirectoryAssignments({
       offline: this.#records?.failures,
@@ -161,10 +167,13 @@ class ClusterBroker implements Broker {
       ...(this.#records ? [this.#records.publisher] : []),
       ...options.publishers,
     ]
+    const applier = deltaApplierReader({ brokerId: id, clock, publishers })
     // A reader that calls the controller comes late, so that the others do not wait for it.
     const readers: readonly ChangeReader<Controller>[] = [
-      deltaApplierReader({ brokerId: id, clock, publishers }),
-      this.#records?.reader ?? this.#inSyncSets,
+      applier,
+      // Servers check their roles against the partition table, which must not wait for their failing publishers.
+      ...(options.publishers.length > 0 ? [applier.duringBackoff] : []),
+      this.#records?.reader ?? this.#confirmed ?? this.#inSyncSets,
       ...options.readers,
       directories,
       last,
@@ -282,6 +291,7 @@ class ClusterBroker implements Broker {
     this.#error = reason
     if (reason !== undefined) this.#logger.error({ err: reason }, 'broker stopped after an error')
     await Promise.all([this.#following?.close(), this.#inSyncSets.close()])
+    this.#confirmed?.close()
     await this.#records?.close()
     this.#driver.stopped()
     if (reason !== undefined) this.#failed.resolve(reason)

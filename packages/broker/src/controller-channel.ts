@@ -2,10 +2,10 @@ import type { Controller, ControllerImage } from '@quorate/controller'
 import type { ChangeReader, Following, Store } from '@quorate/store'
 
 /**
- * All that a broker needs from the controllers: a few requests and a feed of metadata. Every `Store<Controller>` is one. Implement
- * it to run a broker against another source of metadata; `foldRecords` builds the images and their differences.
+ * All that a broker needs from the controllers: a few requests and a feed of metadata. Every store whose definition `D` contains the
+ * controller's parts is one. Implement it to run a broker against another source of metadata; `foldRecords` builds the images and their differences.
  */
-export interface ControllerChannel {
+export interface ControllerChannel<D extends Controller = Controller> {
   /** Requests that reject when the controller refuses them. The optional ones are needed only if the metadata or a log can go back in time. */
   readonly execute: Pick<Store<Controller>['execute'], 'assignReplicasToDirectories' | 'registerBroker'> &
     Partial<Pick<Store<Controller>['execute'], 'doubtReplicas' | 'holdPartitions' | 'reportLogEnds'>>
@@ -29,7 +29,7 @@ export interface ControllerChannel {
    * fails. With an aborted signal it delivers nothing.
    */
   follow(
-    readers: readonly ChangeReader<Controller>[],
+    readers: readonly ChangeReader<D>[],
     options?: { readonly signal?: AbortSignal; readonly readLog?: boolean },
   ): Pick<Following, 'close' | 'reached'>
   /** Resolves if the feed fails for good. The broker then stops with BROKER_STORE_FAILED. */

@@ -5,6 +5,7 @@ import { errorCode, isInstance } from '@quorate/base'
  * docs/reference/errors/broker.md explains each.
  */
 export type BrokerErrorCode =
+  | 'BROKER_CATCH_UP_FAILED'
   | 'BROKER_CLOSED'
   | 'BROKER_DELTA_GAP'
   | 'BROKER_FETCH_REJECTED'

@@ -14,6 +14,7 @@ import {
   systemClock,
   systemRandom,
   text,
+  warningLogger,
   withDefault,
   withMethods,
 } from '@quorate/base'
@@ -22,7 +23,9 @@ import { noPort } from '@quorate/controller/internal'
 import type { ChangeReader, Store } from '@quorate/store'
 import type { ControllerChannel } from './controller-channel.ts'
 import type { BrokerMetrics } from './observing/metrics.ts'
+import { checkImage } from './delta-applier/check-image.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
+import type { IsrCandidate } from './replication/is-caught-up.ts'
 import {
   type ParsedReplicationOptions,
   type ReplicationOptions,
@@ -41,8 +44,14 @@ export interface EndPoint {
   readonly securityProtocol?: number
 }
 
-/** Options of `openBroker`. */
-export interface BrokerOptions<Channel extends ControllerChannel = Store<Controller>> {
+/** The definition of a store or another channel. */
+type DefinitionOf<Channel> = Channel extends ControllerChannel<infer D> ? D : Controller
+
+/** Options of `openBroker`. The store's definition may have an application's parts beside the controller's. */
+export interface BrokerOptions<
+  Channel extends Omit<ControllerChannel, 'follow'> = Store<Controller>,
+  D extends Controller = DefinitionOf<Channel>,
+> {
   /** The cluster's metadata: usually the store of a controller or of an observer. The caller closes it, after the broker. */
   readonly store: Channel
   /** Unique among the cluster's brokers. */
@@ -60,10 +69,27 @@ export interface BrokerOptions<Channel extends ControllerChannel = Store<Control
   readonly logDirs: readonly string[]
   /** Makes the broker store and replicate records, and gives it `replicas`. @default partitions hold no records */
   readonly replication?: ReplicationOptions
+  /**
+   * For an application that replicates its own data: whether a follower has every acknowledged write. The leader asks before it
+   * proposes a replica for the ISR, and again after a backoff. It cannot be combined with `replication`.
+   *
+   * From a `true` on, the controller may elect the replica, so the application must wait for its acknowledgements. It may stop when
+   * an image with a higher partition epoch has the replica neither in `isr` nor in `eligibleLeaderReplicas`. A higher epoch follows
+   * every `true`, also one that does not admit the replica.
+   *
+   * A call that throws or takes 10 s counts as `false`, and is reported as BROKER_CATCH_UP_FAILED. `signal` aborts a pending call
+   * at that timeout, when one of the epochs ends, when the follower is fenced, and when the broker stops.
+   *
+   * @default every active replica joins the ISR at once, so a move waits for no data
+   */
+  readonly isCaughtUp?: (
+    candidate: IsrCandidate,
+    options: { readonly signal: AbortSignal },
+  ) => boolean | Promise<boolean>
   /** Receive this broker's local changes from its delta applier, after the broker's own publishers. @default none */
-  readonly publishers?: readonly DeltaPublisher[]
+  readonly publishers?: readonly DeltaPublisher<D>[]
   /** Receive every metadata change after the publishers, in this order. @default none */
-  readonly readers?: readonly ChangeReader<Controller>[]
+  readonly readers?: readonly ChangeReader<D>[]
   /** Milliseconds between heartbeats. @default 2_000, or a quarter of the session if that is less */
   readonly heartbeatIntervalMs?: number
   /** Milliseconds without a heartbeat response after which the broker fences itself. Must equal the controllers'. @default 9_000 */
@@ -78,7 +104,7 @@ export interface BrokerOptions<Channel extends ControllerChannel = Store<Control
   readonly controlledShutdownTimeoutMs?: number
   /** Receives the gauges that `brokerMetrics` lists. @default none */
   readonly metrics?: BrokerMetrics
-  /** A pino logger, or one with the same methods. @default silentLogger */
+  /** A pino logger, or one with the same methods. @default only BROKER_CATCH_UP_FAILED is reported, as a process warning */
   readonly logger?: Logger
   /** @default systemClock */
   readonly clock?: Clock
@@ -112,6 +138,7 @@ const optionsCheck = refined(
       rack: optional(text(249)),
       logDirs: list(text(249), { min: 1, max: 1_000 }),
       replication: optional(replicationOptionsCheck),
+      isCaughtUp: optional(callable<NonNullable<BrokerOptions['isCaughtUp']>>()),
       publishers: withDefault(list(withMethods<DeltaPublisher>('publish')), []),
       readers: withDefault(list(withMethods<ChangeReader<Controller>>('read')), []),
       heartbeatIntervalMs: optional(milliseconds),
@@ -132,7 +159,7 @@ const optionsCheck = refined(
   'heartbeatIntervalMs must be half of sessionTimeoutMs at most',
 )
 
-type Optional = 'clusterId' | 'rack' | 'metrics'
+type Optional = 'clusterId' | 'rack' | 'metrics' | 'isCaughtUp'
 
 /** Options with every default filled in. */
 export interface ParsedBrokerOptions
@@ -144,7 +171,7 @@ export interface ParsedBrokerOptions
 }
 
 /** @throws TypeError that names every invalid field */
-export function parseBrokerOptions(options: BrokerOptions<ControllerChannel>): ParsedBrokerOptions {
+export function parseBrokerOptions(options: Pick<BrokerOptions, 'logger'>): ParsedBrokerOptions {
   const parsed = checkedOptions('openBroker', optionsCheck, options)
   const heartbeatIntervalMs = parsed.heartbeatIntervalMs ?? Math.min(2_000, parsed.sessionTimeoutMs / 4)
   const listenerName = parsed.replication?.listenerName
@@ -152,7 +179,24 @@ export function parseBrokerOptions(options: BrokerOptions<ControllerChannel>): P
     throw new TypeError(
       `openBroker: invalid options: replication.listenerName '${listenerName}' is not among endPoints`,
     )
-  return { ...parsed, heartbeatIntervalMs }
+  if (parsed.isCaughtUp !== undefined && parsed.replication !== undefined)
+    throw new TypeError(
+      'openBroker: invalid options: isCaughtUp cannot be combined with replication, with which the broker itself decides the ISR',
+    )
+  checkDefinition(parsed.store)
+  const warns = options.logger === undefined && parsed.isCaughtUp !== undefined
+  const logger = warns ? warningLogger(['BROKER_CATCH_UP_FAILED']) : parsed.logger
+  return { ...parsed, heartbeatIntervalMs, logger }
+}
+
+/** A broker would retry for ever on a store that lacks a part of the controller. */
+function checkDefinition({ image, execute, attempt }: Partial<ControllerChannel>): void {
+  // A channel of the user's may have no image before its first change.
+  if (image !== undefined) checkImage('openBroker', image)
+  if (execute?.registerBroker === undefined || attempt?.heartbeat === undefined)
+    throw new TypeError(
+      "openBroker: the store lacks the controller's commands; define it as { ...controller, myTable }",
+    )
 }
 
 /** The recommended `observerFetchIntervalMs` for a broker's store. It equals the linger time of Kafka's controller. */

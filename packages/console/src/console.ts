@@ -10,9 +10,9 @@ import { prepare } from './views/prepare.ts'
 import type { Sources } from './views/view.ts'
 
 /** Options of {@link openConsole}. */
-export interface ConsoleOptions {
+export interface ConsoleOptions<D extends Controller = Controller> {
   /** This node's replica of the metadata. It must be a member or an observer of the quorum. */
-  readonly store: Store<Controller>
+  readonly store: Store<D>
   /** Connects to the first end point of a broker, which must serve `consoleHandlers`. */
   readonly connect: Connect
   /** Milliseconds without a fetch after which a node is shown as unreachable. @default 3_000 */
@@ -23,9 +23,13 @@ export interface ConsoleOptions {
   readonly logger?: Logger
 }
 
-/** Starts sampling the quorum's lag, and keeping images for comparisons. */
-export function openConsole(options: ConsoleOptions): WebConsole {
-  const { store, connect, unreachableAfterMs = 3_000, clock = systemClock } = options
+/**
+ * Starts sampling the quorum's lag, and keeping images for comparisons. If the store also has an application's records, the log page
+ * shows only their types, and the console refuses to compare offsets.
+ */
+export function openConsole<D extends Controller = Controller>(options: ConsoleOptions<D>): WebConsole {
+  const store = options.store as unknown as Store<Controller>
+  const { connect, unreachableAfterMs = 3_000, clock = systemClock } = options
   const logger = limitRepeats(options.logger ?? silentLogger, clock)
   const pagesOf = (closing: AbortSignal): ConsolePages => {
     const images = new PastImages(store, logger)

@@ -122,7 +122,8 @@ const needs: { readonly [Name in CommandName]: Needs<Name> } = {
 }
 
 /**
- * Returns every permission that a call requires, for the `authorization` option of a store.
+ * Returns every permission that a call requires, for the `authorization` option of a store. It covers only the controller's
+ * commands: handle those of the application first, or the store refuses them.
  *
  * @param image - the latest image, which resolves topic ids to names
  */

@@ -25,7 +25,10 @@ import { balanceLeaders, electUncleanLeaders, looking } from './operations/parti
 import { electLeaders } from './operations/partitions/elect-leaders.ts'
 import { type ControllerSettings, defaultSettings } from './operations/settings.ts'
 
-/** Returns the controller's store definition, with its records and operations, for the given settings. */
+/**
+ * Returns the controller's store definition, with its records and operations, for the given settings. An application can add its own
+ * parts, as in `{ ...defineController(), aliases }`. Record ids from 200 are reserved for those: no release of the controller uses one.
+ */
 export function defineController(given: ControllerSettings = {}) {
   const settings = { ...defaultSettings, ...given }
   return {

@@ -15,3 +15,4 @@ export {
   logComparison,
   uncleanEpochs,
 } from './state/comparison.ts'
+export { isrConfirmation } from './state/isr-confirmation.ts'

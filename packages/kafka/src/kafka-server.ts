@@ -1,5 +1,6 @@
 import { errorCode, limitRepeats, type Logger, sleep } from '@quorate/base'
 import type { Broker, EndPoint } from '@quorate/broker'
+import type { Controller } from '@quorate/controller'
 import { type HandledApi, type RpcContext, RpcError } from '@quorate/transport'
 import { featuresOf } from './cluster/features.ts'
 import { type GroupReader, groupReader } from './coordinator/group-reader.ts'
@@ -45,7 +46,9 @@ const drainTimeoutMs = 1_000
  *
  * @throws TypeError for invalid options; TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID. Nothing is left open then
  */
-export async function openKafkaServer(options: KafkaServerOptions): Promise<KafkaServer> {
+export async function openKafkaServer<D extends Controller = Controller>(
+  options: KafkaServerOptions<D>,
+): Promise<KafkaServer> {
   const server = new Server(parseOptions(options))
   try {
     await server.listen()

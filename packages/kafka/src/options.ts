@@ -28,9 +28,9 @@ import type { KafkaAuthorization } from './security/access.ts'
 import { type KafkaSettings, kafkaSettings, type Settings } from './settings.ts'
 
 /** Options of `openKafkaServer`. */
-export interface KafkaServerOptions {
+export interface KafkaServerOptions<D extends Controller = Controller> {
   /** The cluster's metadata. The caller closes it after the server. */
-  readonly store: Store<Controller>
+  readonly store: Store<D>
   /** At least one, with distinct names. */
   readonly listeners: readonly KafkaListenerOptions[]
   /** @default every authenticated client may do everything */
@@ -88,7 +88,7 @@ const optionsCheck = onlyFields({
 })
 
 /** @throws TypeError that names every invalid option */
-export function parseOptions(options: KafkaServerOptions): ParsedOptions {
+export function parseOptions(options: Omit<KafkaServerOptions, 'store'>): ParsedOptions {
   const parsed = checkedOptions('openKafkaServer', optionsCheck, options)
   const settings = kafkaSettings.safeParse(parsed.settings)
   if (settings.success) return { ...parsed, settings: settings.data }

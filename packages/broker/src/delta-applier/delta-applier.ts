@@ -8,28 +8,32 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
+import type { Controller } from '@quorate/controller'
 import { type ControllerImage, deltaBetween, emptyImage, imageOffset } from '@quorate/controller/fold'
+import type { Image } from '@quorate/store'
 import { BrokerError, errorMessage } from '../errors.ts'
 import { Serial } from '../serial.ts'
+import { afterFailure } from './after-failure.ts'
+import { checkImage } from './check-image.ts'
 import { type BrokerDeltaRows, localChanges } from './local-changes.ts'
 import type { DeltaPublisher, LocalChanges } from './publisher.ts'
 
 /** Options of {@link createDeltaApplier}. */
-export interface DeltaApplierOptions {
+export interface DeltaApplierOptions<D extends Controller = Controller> {
   /** The broker whose partitions and configs are published. */
   readonly brokerId: number
   /** Called in this order; each finishes before the next starts. */
-  readonly publishers: readonly DeltaPublisher[]
+  readonly publishers: readonly DeltaPublisher<D>[]
   /** Used to yield to the event loop during a large delta. @default the system clock */
   readonly clock?: Clock
 }
 
 /** Turns metadata deltas into one broker's local changes. Calls run one at a time, in call order. */
-export interface DeltaApplier {
+export interface DeltaApplier<D extends Controller = Controller> {
   /** The number of records in the last image that every publisher has accepted; 0 at first. */
   readonly offset: number
-  /** That image; the empty image at first. */
-  readonly image: ControllerImage
+  /** That image; the controller's empty image at first. */
+  readonly image: Image<D> | ControllerImage
   /**
    * Publishes a delta from `foldRecords` or `deltaBetween`. The cost follows the size of the delta. A delta that overlaps
    * what is already applied publishes only its new part.
@@ -39,7 +43,7 @@ export interface DeltaApplier {
    *   unchanged in each case
    */
   applyDelta(
-    delta: BrokerDeltaRows & { readonly fromOffset: number },
+    delta: BrokerDeltaRows & { readonly fromOffset: number; readonly image: Image<D> },
     options?: { readonly signal?: AbortSignal },
   ): Promise<boolean>
   /**
@@ -49,43 +53,57 @@ export interface DeltaApplier {
    * @returns false for an image that is not newer than the current one, which is ignored
    * @throws BROKER_PUBLISH_FAILED; the signal's reason. `offset` is unchanged in both cases
    */
-  applyImage(image: ControllerImage, options?: { readonly signal?: AbortSignal }): Promise<boolean>
+  applyImage(image: Image<D>, options?: { readonly signal?: AbortSignal }): Promise<boolean>
 }
 
 /**
- * Creates the delta applier of one broker. It needs no running broker, store, disk or network.
+ * Creates the delta applier of one broker. It needs no running broker, store, disk or network. Its images may also have an
+ * application's tables; name their definition as `D` to give the publishers their types.
  *
  * @throws TypeError for invalid options
  */
-export function createDeltaApplier(options: DeltaApplierOptions): DeltaApplier {
-  const checks = fields({
-    brokerId: integer(0, 2 ** 31 - 1),
-    publishers: list(withMethods<DeltaPublisher>('publish')),
-    clock: withDefault(withMethods<Clock>('setTimer'), systemClock),
-  })
-  const { brokerId, publishers, clock } = checkedOptions('createDeltaApplier', checks, options)
-  const names = publishers.map(({ name }) => name)
-  if (names.some((name, index) => typeof name !== 'string' || names.indexOf(name) !== index))
-    throw new TypeError(
-      `createDeltaApplier: each publisher needs a unique name, got ${JSON.stringify(names)}`,
-    )
-  return new OrderedApplier(brokerId, [...publishers], clock)
+export function createDeltaApplier<D extends Controller = Controller>(
+  options: DeltaApplierOptions<D>,
+): DeltaApplier<D> {
+  return new OrderedApplier(options as unknown as DeltaApplierOptions) as unknown as DeltaApplier<D>
 }
 
 const neverAborted = new AbortController().signal
 
-class OrderedApplier implements DeltaApplier {
+/** How far a publisher has come. After a failure, the earlier publishers are ahead of the others. */
+interface Position {
+  readonly publisher: DeltaPublisher
+  /** The last image that it accepted. */
+  accepted?: ControllerImage
+  /** The offset of that image, or -1. */
+  offset: number
+  /** Its last call, unless that has succeeded. */
+  failed?: LocalChanges | undefined
+}
+
+/** The implementation of {@link DeltaApplier}. It passes images on unchanged, so it need not know their definition. */
+export class OrderedApplier implements DeltaApplier {
   readonly #brokerId: number
   readonly #clock: Clock
-  /** The last image that each publisher accepted. After a failure, the earlier publishers are ahead of the others. */
-  readonly #accepted: Map<DeltaPublisher, ControllerImage | undefined>
+  readonly #positions: readonly Position[]
   #image: ControllerImage | undefined
   readonly #calls = new Serial()
 
-  constructor(brokerId: number, publishers: readonly DeltaPublisher[], clock: Clock) {
+  constructor(options: DeltaApplierOptions) {
+    const checks = fields({
+      brokerId: integer(0, 2 ** 31 - 1),
+      publishers: list(withMethods<DeltaPublisher>('publish')),
+      clock: withDefault(withMethods<Clock>('setTimer'), systemClock),
+    })
+    const { brokerId, publishers, clock } = checkedOptions('createDeltaApplier', checks, options)
+    const names = publishers.map(({ name }) => name)
+    if (names.some((name, index) => typeof name !== 'string' || names.indexOf(name) !== index))
+      throw new TypeError(
+        `createDeltaApplier: each publisher needs a unique name, got ${JSON.stringify(names)}`,
+      )
     this.#brokerId = brokerId
     this.#clock = clock
-    this.#accepted = new Map(publishers.map((publisher) => [publisher, undefined]))
+    this.#positions = publishers.map((publisher) => ({ publisher, offset: -1 }))
   }
 
   get image(): ControllerImage {
@@ -116,19 +134,39 @@ class OrderedApplier implements DeltaApplier {
     return this.#calls.run(() => this.#apply(image, undefined, signal))
   }
 
+  /** Publishes an image to the first publisher alone, unless that has it already. */
+  applyToFirst(image: ControllerImage, signal: AbortSignal): Promise<void> | undefined {
+    const [first] = this.#positions
+    if (first === undefined || first.offset >= imageOffset(image)) return undefined
+    return this.#calls.run(() => this.#publish([first], image, undefined, signal))
+  }
+
   /** `delta`, if given, leads from the current image to `image`. */
   async #apply(
     image: ControllerImage,
     delta: BrokerDeltaRows | undefined,
     signal: AbortSignal,
   ): Promise<boolean> {
+    if (this.#image === undefined) checkImage('the delta applier', image)
+    else if (imageOffset(image) <= this.offset) return false
+    await this.#publish(this.#positions, image, delta, signal)
+    this.#image = image
+    return true
+  }
+
+  async #publish(
+    positions: readonly Position[],
+    image: ControllerImage,
+    delta: BrokerDeltaRows | undefined,
+    signal: AbortSignal,
+  ): Promise<void> {
     const offset = imageOffset(image)
-    if (this.#image !== undefined && offset <= this.offset) return false
     const turns = { clock: this.#clock, signal }
     const changesSince = new Map<ControllerImage, Omit<LocalChanges, 'offset' | 'reset'>>()
-    for (const [publisher, accepted] of this.#accepted) {
+    for (const position of positions) {
+      const { publisher, accepted, failed } = position
       signal.throwIfAborted()
-      if (accepted !== undefined && imageOffset(accepted) >= offset) continue
+      if (position.offset >= offset) continue
       // A starting node shows an empty image and then its whole snapshot: a scan costs a tenth of that delta.
       const scans = publisher.scansImage === true && (accepted?.partitions.size ?? 0) === 0
       const previous = (scans ? undefined : accepted) ?? emptyImage()
@@ -139,11 +177,13 @@ class OrderedApplier implements DeltaApplier {
         changes = await localChanges(this.#brokerId, previous, wanted, turns)
         if (!scans) changesSince.set(previous, changes)
       }
-      await publish(publisher, { ...changes, offset, reset: scans || accepted === undefined }, signal)
-      this.#accepted.set(publisher, image)
+      const next = { ...changes, offset, reset: scans || accepted === undefined }
+      position.failed = failed === undefined ? next : await afterFailure(this.#brokerId, failed, next, turns)
+      await publish(publisher, position.failed, signal)
+      position.failed = undefined
+      position.accepted = image
+      position.offset = offset
     }
-    this.#image = image
-    return true
   }
 }
 

@@ -1,9 +1,10 @@
-import type { ControllerImage } from '@quorate/controller'
+import type { Controller } from '@quorate/controller'
+import type { Image } from '@quorate/store'
 import type { LocalPartition } from './local-partitions.ts'
 
 /** A partition with a replica on this broker, after a change. */
 export interface AssignedPartition extends LocalPartition {
-  /** The broker had no replica of the partition before this change. */
+  /** The broker had no replica of the partition before this change, or a failed call has listed it in `deletes`. */
   readonly isNew: boolean
 }
 
@@ -18,14 +19,17 @@ export interface ConfigChange {
   readonly value: string | undefined
 }
 
-/** What changed for one broker since the publisher's last successful call. A partition is in at most one list. */
-export interface LocalChanges {
+/**
+ * What changed for one broker since the publisher's last successful call. A partition is in at most one list. `D` is the store's
+ * definition, which may have an application's parts beside the controller's.
+ */
+export interface LocalChanges<D extends Controller = Controller> {
   /** The number of records folded into `image`. */
   readonly offset: number
-  readonly image: ControllerImage
+  readonly image: Image<D>
   /** The changes start from an empty image: discard any local state that `image` does not list. */
   readonly reset: boolean
-  /** Partitions that were deleted or moved to other brokers, as they were before. */
+  /** Partitions that were deleted or moved to other brokers, as they were before. After a failed call, the publisher may not have them. */
   readonly deletes: readonly LocalPartition[]
   /** Partitions that this broker now leads: it was elected, or the leader epoch changed. */
   readonly leaders: readonly AssignedPartition[]
@@ -38,7 +42,7 @@ export interface LocalChanges {
 }
 
 /** Acts on the local changes of a broker, such as opening the log of a new partition. */
-export interface DeltaPublisher {
+export interface DeltaPublisher<D extends Controller = Controller> {
   /** Names the publisher in errors. Unique within one delta applier. */
   readonly name: string
   /**
@@ -49,8 +53,9 @@ export interface DeltaPublisher {
    */
   readonly scansImage?: boolean
   /**
-   * Called once for each applied delta or image, also when every list is empty. Calls never overlap. After a failure, the
-   * next call repeats the changes, merged with any later ones.
+   * Called once for each applied delta or image, also when every list is empty, as when only an application's table has changed.
+   * Calls never overlap. After a failure, the next call also has every partition and config of the failed calls, in its present state.
+   * Each step of a publisher must therefore be idempotent.
    */
-  publish(changes: LocalChanges, options: { readonly signal: AbortSignal }): void | Promise<void>
+  publish(changes: LocalChanges<D>, options: { readonly signal: AbortSignal }): void | Promise<void>
 }

@@ -1,6 +1,6 @@
 import { errorCode } from '@quorate/base'
 import { type ControllerImage, supportedFeatures } from '@quorate/controller'
-import { logComparison } from '@quorate/controller/internal'
+import { isrConfirmation, logComparison } from '@quorate/controller/internal'
 import { StoreError } from '@quorate/store'
 import type { ControllerChannel } from '../controller-channel.ts'
 import { BrokerError, errorMessage } from '../errors.ts'
@@ -25,6 +25,8 @@ export interface Registration {
   readonly logDirs: readonly string[]
   /** Absent if the broker has no partition storage. */
   readonly storage?: ClaimedStorage | undefined
+  /** Whether the broker has `isCaughtUp`. */
+  readonly confirmsIsr?: boolean
 }
 
 interface ClaimedStorage {
@@ -50,7 +52,7 @@ const permanentRefusals: ReadonlySet<string | undefined> = new Set([
  */
 export async function register(
   store: Pick<ControllerChannel, 'barrier' | 'execute' | 'changes' | 'image' | 'restoredAt'>,
-  { storage, ...registration }: Registration,
+  { storage, confirmsIsr, ...registration }: Registration,
   { isFirst, signal }: { readonly isFirst: boolean; readonly signal: AbortSignal },
 ): Promise<{ readonly brokerEpoch: number }> {
   const known = await knownCluster(store, signal)
@@ -83,7 +85,11 @@ export async function register(
       clusterId,
       listeners: [...listeners],
       logDirs: [...logDirs],
-      features: [...supportedFeatures, ...(storage ? [logComparison] : [])],
+      features: [
+        ...supportedFeatures,
+        ...(storage ? [logComparison] : []),
+        ...(confirmsIsr ? [isrConfirmation] : []),
+      ],
       previousBrokerEpoch,
       hasLockedLogDirs: isFirst,
     })

@@ -13,6 +13,8 @@ export interface IsrProposer {
   proposal(partition: PartitionName): IsrProposal | undefined
   /** The controller rejected it and changed nothing. */
   rejected(proposal: IsrProposal): void
+  /** The controller accepted it, and did not raise the partition epoch. */
+  ignored?(proposal: IsrProposal): void
 }
 
 /** Options of {@link InSyncSets}. */
@@ -148,17 +150,18 @@ export class InSyncSets implements ChangeReader<Controller> {
       const answer = await raceSignal(store.attempt.alterPartition(request), this.#closing.signal)
       if (answer instanceof Refusal) throw answer
       this.#lastFailure = undefined
-      const refusals = refusalsIn(answer.topics)
-      return proposals.filter((proposal) => this.#mustRetry(proposal, refusals))
+      const results = resultsIn(answer.topics)
+      return proposals.filter((proposal) => this.#mustRetry(proposal, results))
     } catch (error) {
       this.#failed(error, proposals.length)
       return undefined
     }
   }
 
-  #mustRetry(proposal: IsrProposal, refusals: ReadonlyMap<string, string>): boolean {
+  #mustRetry(proposal: IsrProposal, results: ReadonlyMap<string, PartitionAnswer>): boolean {
     const { topicId, partitionId, newIsr } = proposal
-    const refusal = refusals.get(partitionKey(topicId, partitionId))
+    const { error: refusal, partitionEpoch } = results.get(partitionKey(topicId, partitionId)) ?? {}
+    if (partitionEpoch === proposal.partitionEpoch) this.#options.proposer?.ignored?.(proposal)
     if (refusal === undefined) return false
     if (refusal === 'INELIGIBLE_REPLICA') this.#options.proposer?.rejected(proposal)
     const retry = !settledByMetadata.has(refusal)
@@ -194,18 +197,17 @@ export class InSyncSets implements ChangeReader<Controller> {
 
 interface PartitionAnswer {
   readonly partitionIndex: number
+  readonly partitionEpoch?: number
   readonly error?: string
 }
 
-/** The error codes of a response, by partition key. */
-function refusalsIn(
+/** The results of a response, by partition key. */
+function resultsIn(
   topics: readonly { readonly topicId: string; readonly partitions: readonly PartitionAnswer[] }[],
-): ReadonlyMap<string, string> {
+): ReadonlyMap<string, PartitionAnswer> {
   return new Map(
     topics.flatMap(({ topicId, partitions }) =>
-      partitions.flatMap(({ partitionIndex, error }) =>
-        error === undefined ? [] : [[partitionKey(topicId, partitionIndex), error] as const],
-      ),
+      partitions.map((result) => [partitionKey(topicId, result.partitionIndex), result] as const),
     ),
   )
 }

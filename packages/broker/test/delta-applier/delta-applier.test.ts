@@ -92,7 +92,8 @@ t.test('after a publisher fails, each publisher resumes from what it accepted', 
   second.fails = false
   await applier.applyImage(deleted.image)
   t.equal(first.seen[1], '10, deletes orders-0, deletes orders-1, orders=undefined')
-  t.same([second.seen, third.seen], [['10 reset, 1=value'], ['10 reset, 1=value']])
+  t.same(second.seen, ['10 reset, deletes orders-0, deletes orders-1, 1=value, orders=undefined'])
+  t.same(third.seen, ['10 reset, 1=value'])
 })
 
 t.test('invalid options are refused', async (t) => {

@@ -1,5 +1,5 @@
 import { errorCode } from '@quorate/base'
-import { type Controller, fromStoreRecord } from '@quorate/controller'
+import { type Controller, controller, foldRecords, fromStoreRecord } from '@quorate/controller'
 import { ConsoleError, onCluster, pageSize, wholeNumber } from '@quorate/monitor/internal'
 import type { PastRecord } from '@quorate/store'
 import { z } from 'zod'
@@ -23,6 +23,8 @@ export const log = view({
     )
     const nameOf = (topicId: string) => image.topics.get(topicId)?.name ?? created.get(topicId)
     const rows = past.map(({ offset, timeMs, record }) => {
+      // The console cannot know which fields of an application are secret.
+      if (!Object.hasOwn(controller, record.type)) return { offset, timeMs, type: record.type, fields: [] }
       const { type, ...row } = fromStoreRecord(record)
       return { offset, timeMs, type, fields: fieldsOf(record.type, row, nameOf) }
     })
@@ -45,12 +47,23 @@ export const diff = view({
         'CONSOLE_QUERY_INVALID',
         `Cannot compare offset ${from} with ${to}. Choose two offsets from ${range.start} to ${range.end}, the smaller one first.`,
       )
+    assertFoldable(store)
     const compared = await comparisons.between(from, to)
     if (compared === undefined) return { ...range, isPending: true, result: null }
     const { rows, total } = compared
     return { ...range, isPending: false, result: { ...pageOf(rows, after, total > rows.length), total } }
   },
 })
+
+function assertFoldable({ image }: Sources['store']): void {
+  try {
+    foldRecords(image, [])
+  } catch (cause) {
+    const message =
+      "Cannot compare offsets: the store also has an application's records, which the console cannot fold."
+    throw new ConsoleError('CONSOLE_QUERY_INVALID', message, { cause })
+  }
+}
 
 async function readPage({ store, images }: Sources, until: number) {
   const start = await images.logStart()

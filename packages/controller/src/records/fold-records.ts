@@ -25,6 +25,7 @@ export interface FoldResult {
  * @param image - `emptyImage()`, the result of an earlier fold, or the image of a running controller or broker
  * @throws StoreError STORE_RECORD_INVALID if a record fails its schema, refers to a topic, partition or broker that does not
  *   exist, or leaves the image inconsistent; no record is applied
+ * @throws TypeError if the image also has an application's parts, which need `stateMachineOf` with the whole definition
  */
 export function foldRecords(image: ControllerImage, records: Iterable<ControllerRecord>): FoldResult {
   const start = imageOffset(image)

@@ -2,6 +2,7 @@ import { Again, command, refuse, type Row } from '@quorate/store/core'
 import { z } from 'zod'
 import { isActive } from '../../state/activity.ts'
 import { type Cluster, cluster } from '../../state/cluster.ts'
+import { confirmsIsr } from '../../state/isr-confirmation.ts'
 import { type Failure, failure } from '../../failure.ts'
 import type { Settings } from '../settings.ts'
 import { eachPartition, topicList } from './each-partition.ts'
@@ -31,7 +32,8 @@ type Altered = Pick<Partition, 'leaderEpoch' | 'isr' | 'leaderRecoveryState' | '
 
 /**
  * Changes ISRs at the request of the partitions' leaders. A change that completes a reassignment may move the leadership;
- * NEW_LEADER_ELECTED is the only error that comes with a change.
+ * NEW_LEADER_ELECTED is the only error that comes with a change. For a leader with `isCaughtUp`, an unchanged ISR also raises the
+ * partition epoch.
  *
  * @returns each partition's new state, or UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_CONTROLLER (the request's epochs
  *   are ahead of this node), FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION (they are stale), INVALID_REQUEST, INELIGIBLE_REPLICA,
@@ -82,7 +84,8 @@ function alter(
     leaderRecoveryState: want.leaderRecoveryState,
     election: rules.election,
   }
-  changePartition(tx, before, target, rules)
+  if (!changePartition(tx, before, target, rules) && confirmsIsr(tx.brokers.get(brokerId)!))
+    tx.PartitionChange({ topicId, partitionId: partitionIndex })
   const { leader: leaderId, ...after } = tx.partitions.get([topicId, partitionIndex])!
   if (leaderId !== brokerId)
     return failure('NEW_LEADER_ELECTED', `the ISR was changed, and broker ${leaderId} is the new leader`)

@@ -1,0 +1,129 @@
+import type { Controller, ControllerImage } from '@quorate/controller'
+import type { Change, ChangeReader } from '@quorate/store'
+import { inTurns } from '../delta-applier/in-turns.ts'
+import { type Partition, partitionKey, type PartitionName } from '../delta-applier/local-partitions.ts'
+import type { BrokerErrorCode } from '../errors.ts'
+import type { IsrProposer } from './in-sync-sets.ts'
+import { CatchUpCheck, type CatchUpPorts } from './is-caught-up.ts'
+import { isActive, type IsrProposal } from './isr-proposal.ts'
+
+/** Options of {@link ConfirmedIsrs}. */
+export interface ConfirmedIsrsOptions extends CatchUpPorts {
+  readonly brokerId: number
+  /** A partition has an ISR change to send. */
+  readonly onProposal: (partition: PartitionName) => void
+}
+
+/** One partition epoch of a led partition whose ISR lacks a replica, or that is recovering. */
+interface Round {
+  readonly partition: Partition
+  /** By the follower's id. */
+  readonly checks: Map<number, CatchUpCheck>
+  /** The leader must end this epoch with a proposal. */
+  isDue: boolean
+}
+
+/**
+ * Proposes the replicas that the application confirms with `isCaughtUp`.
+ *
+ * After a "yes", the application waits for the replica until the partition epoch rises. So every "yes" leads to a proposal, and one
+ * that no longer holds leads to a proposal of the unchanged ISR, for which the controller raises the epoch. That also fences an
+ * earlier proposal whose outcome is unknown.
+ */
+export class ConfirmedIsrs implements ChangeReader<Controller>, IsrProposer {
+  readonly name = 'ISR candidates of the broker'
+  readonly #options: ConfirmedIsrsOptions
+  readonly #rounds = new Map<string, Round>()
+  #image: ControllerImage | undefined
+
+  constructor(options: ConfirmedIsrsOptions) {
+    this.#options = options
+  }
+
+  async read(
+    { image, rows, reset }: Change<Controller>,
+    { signal }: { readonly signal: AbortSignal },
+  ): Promise<void> {
+    const { brokerId, clock } = this.#options
+    const turns = { clock, signal }
+    this.#image = image
+    if (reset || Array.from(rows.brokers).length > 0)
+      await inTurns([...this.#rounds.values()], ({ partition }) => this.#review(image, partition), turns)
+    await inTurns(
+      rows.partitions,
+      ({ before, after }) => {
+        const led = [after, before].find((partition) => partition?.leader === brokerId)
+        if (led !== undefined) this.#review(image, led)
+      },
+      turns,
+    )
+  }
+
+  proposal({ topicId, partitionId }: PartitionName): IsrProposal | undefined {
+    const round = this.#rounds.get(partitionKey(topicId, partitionId))
+    if (round?.isDue !== true) return undefined
+    const { replicas, isr, leaderEpoch, partitionEpoch } = round.partition
+    const newIsr = replicas.flatMap((brokerId) => {
+      const check = round.checks.get(brokerId)
+      const confirmed = check?.isConfirmed === true ? check.candidate : undefined
+      const member = isr.includes(brokerId) ? this.#image?.brokers.get(brokerId) : confirmed
+      return member === undefined ? [] : [{ brokerId, brokerEpoch: member.brokerEpoch }]
+    })
+    return { topicId, partitionId, leaderEpoch, partitionEpoch, newIsr }
+  }
+
+  /** The image that explains the rejection cancels the follower's check, and the retry then leaves the follower out. */
+  rejected(): void {}
+
+  ignored({ topicId, partitionId }: IsrProposal): void {
+    const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
+    this.#options.logger.warn(
+      { code, topicId, partitionId },
+      'the controller did not raise a partition epoch, so the application keeps waiting for a replica outside the ISR; isCaughtUp needs controllers of release 0.10 or later',
+    )
+  }
+
+  /** Aborts the pending calls, and does not wait for them. */
+  close(): void {
+    for (const key of this.#rounds.keys()) this.#end(key)
+  }
+
+  #review(image: ControllerImage, { topicId, partitionId }: PartitionName): void {
+    const { brokerId, onProposal } = this.#options
+    const key = partitionKey(topicId, partitionId)
+    const partition = image.partitions.get([topicId, partitionId])
+    if (partition?.leader !== brokerId) return this.#end(key)
+    if (this.#rounds.get(key)?.partition.partitionEpoch !== partition.partitionEpoch) this.#end(key)
+    const outside = partition.replicas.filter((id) => !partition.isr.includes(id))
+    const isRecovering = partition.leaderRecoveryState !== 0
+    if (outside.length === 0 && !isRecovering) return this.#end(key)
+    const round = this.#rounds.get(key) ?? { partition, checks: new Map(), isDue: isRecovering }
+    this.#rounds.set(key, round)
+    // The report of the recovery ends this epoch, and would void every answer.
+    if (isRecovering) onProposal(partition)
+    else for (const followerId of outside) this.#check(image, round, followerId)
+  }
+
+  /** Keeps one check for the current registration of an active follower. */
+  #check(image: ControllerImage, round: Round, brokerId: number): void {
+    const { checks, partition } = round
+    const brokerEpoch = isActive(image, brokerId) ? image.brokers.get(brokerId)?.brokerEpoch : undefined
+    if (checks.get(brokerId)?.candidate.brokerEpoch === brokerEpoch) return
+    checks.get(brokerId)?.cancel()
+    checks.delete(brokerId)
+    if (brokerEpoch === undefined) return
+    const { topicId, partitionId, leaderEpoch, partitionEpoch } = partition
+    const topicName = image.topics.get(topicId)!.name
+    const candidate = { topicId, topicName, partitionId, leaderEpoch, partitionEpoch, brokerId, brokerEpoch }
+    const onYes = (): void => {
+      round.isDue = true
+      this.#options.onProposal(partition)
+    }
+    checks.set(brokerId, new CatchUpCheck(candidate, this.#options, onYes))
+  }
+
+  #end(key: string): void {
+    for (const check of this.#rounds.get(key)?.checks.values() ?? []) check.cancel()
+    this.#rounds.delete(key)
+  }
+}

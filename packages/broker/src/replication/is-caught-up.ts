@@ -1,0 +1,101 @@
+import {
+  type BackoffLimits,
+  backoffMs,
+  type Cancel,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@quorate/base'
+import { type BrokerErrorCode, errorMessage } from '../errors.ts'
+
+/** A replica outside the ISR of a partition that this broker leads. An answer of `isCaughtUp` holds only for these epochs. */
+export interface IsrCandidate {
+  readonly topicId: string
+  readonly topicName: string
+  readonly partitionId: number
+  readonly leaderEpoch: number
+  readonly partitionEpoch: number
+  /** The follower. */
+  readonly brokerId: number
+  /** The epoch of the follower's registration, which changes with each restart. */
+  readonly brokerEpoch: number
+}
+
+/** The option `isCaughtUp`, and what calling it needs. */
+export interface CatchUpPorts {
+  readonly isCaughtUp: (candidate: IsrCandidate, options: { readonly signal: AbortSignal }) => unknown
+  readonly clock: Clock
+  readonly random: Random
+  readonly logger: Logger
+  readonly retryBackoff: BackoffLimits
+}
+
+const callTimeoutMs = 10_000
+
+/** Calls `isCaughtUp` for one candidate, until a call returns true in time or the check is cancelled. */
+export class CatchUpCheck {
+  readonly candidate: IsrCandidate
+  readonly #ports: CatchUpPorts
+  readonly #onYes: () => void
+  #isConfirmed = false
+  #attempts = 0
+  #failures = 0
+  #call: AbortController | undefined
+  /** Cancels the timeout of the current call, or the backoff after the last one. */
+  #cancelTimer: Cancel | undefined
+
+  /** @param onYes - called for every true, also one that is too late to confirm the replica */
+  constructor(candidate: IsrCandidate, ports: CatchUpPorts, onYes: () => void) {
+    this.candidate = candidate
+    this.#ports = ports
+    this.#onYes = onYes
+    void this.#ask()
+  }
+
+  get isConfirmed(): boolean {
+    return this.#isConfirmed
+  }
+
+  cancel(): void {
+    this.#cancelTimer?.()
+    this.#call?.abort(new Error('the broker no longer needs this answer of isCaughtUp'))
+  }
+
+  async #ask(): Promise<void> {
+    const { clock, isCaughtUp } = this.#ports
+    const call = (this.#call = new AbortController())
+    const { signal } = call
+    this.#cancelTimer = clock.setTimer(callTimeoutMs, () => {
+      const error = new Error(`it did not answer within ${callTimeoutMs} ms; return false while a copy runs`)
+      this.#failed(error)
+      call.abort(error)
+    })
+    try {
+      const answer = await isCaughtUp({ ...this.candidate }, { signal })
+      if (typeof answer !== 'boolean') throw new TypeError(`it must return a boolean, got ${typeof answer}`)
+      if (!signal.aborted) this.#ended(answer)
+      if (answer) this.#onYes()
+    } catch (error) {
+      if (!signal.aborted) this.#failed(error)
+    }
+  }
+
+  #failed(err: unknown): void {
+    const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
+    const message = `isCaughtUp failed, so a replica stays out of the ISR: ${errorMessage(err)}`
+    // Failures 1, 2, 4 and so on, because a lasting failure repeats every second for each replica.
+    if (Number.isInteger(Math.log2(++this.#failures)))
+      this.#ports.logger.warn({ code, ...this.candidate, failures: this.#failures, err }, message)
+    this.#ended(false)
+  }
+
+  #ended(answer: boolean): void {
+    const { clock, random, retryBackoff } = this.#ports
+    this.#cancelTimer?.()
+    this.#call = undefined
+    this.#isConfirmed = answer
+    if (answer) return
+    const delayMs = backoffMs(this.#attempts++, random, retryBackoff)
+    this.#cancelTimer = clock.setTimer(delayMs, () => void this.#ask())
+  }
+}
