@@ -505,6 +505,31 @@ importers:
         specifier: 'catalog:'
         version: 10.0.0
 
+  examples/sharded-documents:
+    dependencies:
+      '@quorate/broker':
+        specifier: workspace:^
+        version: link:../../packages/broker
+      '@quorate/controller':
+        specifier: workspace:^
+        version: link:../../packages/controller
+      '@quorate/store':
+        specifier: workspace:^
+        version: link:../../packages/store
+      level:
+        specifier: 'catalog:'
+        version: 10.0.0
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@quorate/base':
+        specifier: workspace:^
+        version: link:../../packages/base
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
+
   examples/shop:
     dependencies:
       '@quorate/archive-s3':

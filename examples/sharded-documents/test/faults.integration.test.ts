@@ -1,0 +1,102 @@
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { until } from '@quorate/testkit'
+import t from 'tap'
+import { shardOf } from '../src/peers.ts'
+import { openCluster } from './cluster.ts'
+
+const rounds = Number(process.env['ROUNDS'] ?? 1)
+const timeout = 240_000
+t.setTimeout((rounds + 1) * timeout)
+
+for (let round = 1; round <= rounds; round++)
+  t.test(
+    `no acknowledged document is lost through moves and faults, round ${round}`,
+    { timeout },
+    async (t) => {
+      const cluster = await openCluster(t)
+      const { start, stop, move, shards, healed } = cluster
+      for (let id = 0; id < 160; id++) await cluster.write(`first-${id}`)
+      const writing = new AbortController()
+      const writers = ['a', 'b', 'c', 'd'].map(async (writer) => {
+        for (let id = 0; !writing.signal.aborted; id++)
+          await cluster.write(`${writer}-${id}`).then(() => sleep(100))
+      })
+      const outside = (shard: number) =>
+        cluster.servers().filter((id) => !shards()[shard]!.replicas.includes(id))
+      /** Begins to replace the leader of a shard, and resolves while it copies. */
+      const copying = async (shard: number) => {
+        await healed()
+        const partition = shards()[shard]!
+        const { leader: source, replicas } = partition
+        const target = outside(shard)[round % 2]!
+        const begun = cluster.printed(`copying ${shardOf(partition)} to ${target}`)
+        await move(shard, [target, ...replicas.filter((id) => id !== source)])
+        await begun
+        await sleep((round % 4) * 50)
+        return { source, target }
+      }
+
+      await start(14)
+      for (const shard of [0, 1]) await move(shard, outside(shard))
+
+      const cancelled = await copying(0)
+      await move(0, null)
+      t.notOk(shards()[0]!.replicas.includes(cancelled.target), 'the move is cancelled')
+
+      for (const victim of ['source', 'target'] as const) {
+        const copy = await copying(1)
+        await stop(copy[victim])
+        t.notOk(shards()[1]!.isr.includes(copy.target), `the ${victim} is killed during the copy`)
+        await start(copy[victim])
+      }
+
+      await healed()
+      const { leader } = shards()[0]!
+      await stop(leader)
+      await cluster.wipe(leader)
+      await start(leader)
+
+      await healed()
+      const lagging = shards()[0]!.isr.find((id) => id !== shards()[0]!.leader)!
+      const removed = cluster.printed(`${lagging} lags in ${shardOf(shards()[0]!)}`)
+      cluster.children.get(lagging)!.kill('SIGSTOP')
+      const blocked = Array.from({ length: 16 }, (_, id) => cluster.write(`blocked-${id}`))
+      await removed
+      await until(() => !shards()[0]!.isr.includes(lagging))
+      t.notOk(cluster.store.image.brokers.get(lagging)!.fenced, 'the leader removes a lagging replica')
+      cluster.children.get(lagging)!.kill('SIGCONT')
+
+      await healed()
+      const retired = shards()[0]!.leader
+      for (const { partitionId, replicas } of shards())
+        await move(
+          partitionId,
+          replicas.map((id) => (id === retired ? outside(partitionId)[0]! : id)),
+        )
+      await healed()
+      t.equal(await stop(retired, 'SIGTERM'), 0)
+      t.match(await cluster.admin('unregister', String(retired)), 'done')
+
+      writing.abort()
+      await Promise.all([...writers, ...blocked])
+      t.same(await cluster.lost(), [], `the leaders have all ${cluster.acknowledged.size} documents`)
+      for (const { partitionId, leader, isr } of shards())
+        await move(
+          partitionId,
+          isr.filter((id) => id !== leader),
+        )
+      await healed()
+      t.same(await cluster.lost(), [], 'and so had their followers')
+    },
+  )
+
+t.test('without isCaughtUp, a move loses documents', { timeout }, async (t) => {
+  const cluster = await openCluster(t, ['--import', join(import.meta.dirname, 'without-is-caught-up.ts')])
+  for (let id = 0; id < 40; id++) await cluster.write(`first-${id}`)
+  t.same(await cluster.lost(), [])
+  const target = cluster.servers().find((id) => !cluster.shards()[0]!.replicas.includes(id))
+  await cluster.admin('move', 'books', '0', String(target))
+  await cluster.healed()
+  t.not((await cluster.lost()).length, 0)
+})
