@@ -63,7 +63,8 @@ export async function openArchive<D extends Definition>(
   }
   const lineage = await lineageFor(objects, archive, until, source.lineage)
   const heir = archive.lineages.find(({ id }) => id === source.lineage && id !== lineage.id)
-  const destination: Destination = { lineage, heir, until, end: await endOf(objects, lineage) }
+  const end = await endOf(objects, lineage)
+  const destination: Destination = { lineage, heir, all: archive.lineages, until, end }
   const reading = { objects, onRead, undone: new Set(typeof choice === 'object' ? choice.undo : []) }
   let damage: StoreError | undefined
   for (const { name } of basesFor(lineage.bases, until).usable) {
@@ -90,6 +91,8 @@ export async function openArchive<D extends Definition>(
           { code: 'STORE_ARCHIVE_GAP', ...point, after: route.unlinkedAt },
           `nothing links offset ${point.offset} to the writes that follow the gap after offset ${route.unlinkedAt}; if a copy of the store has archived to this folder, the restored rows may be the copy's`,
         )
+      for (const { message, ...jump } of route.warnings)
+        logger.warn({ code: 'STORE_ARCHIVE_GAP', ...point, ...jump }, message)
       logger.info(point, `restoring the archive to offset ${point.offset}`)
       await Promise.resolve(point)
         .then(onPoint)

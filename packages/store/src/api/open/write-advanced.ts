@@ -38,7 +38,7 @@ export async function writeAdvanced<D extends Definition>(
     ...source,
     state,
     history,
-    sessions: source.sessions.withRestoreAt(offset),
+    sessions: source.sessions.withRestoreAt(offset, source.state.offset),
     unfinished: [],
   }
   const { id, now } = node.replicated().last

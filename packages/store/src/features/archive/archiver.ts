@@ -326,7 +326,11 @@ export class Archiver implements NodeArchiver {
     }
     if (this.#hasEnded(lineage)) return false
     if (chunks.rivals === undefined) return false
+    const { offset } = ports.backlog.last
     const fork = await describeFork(ports, chunks)
+    // If the offsets have jumped meanwhile, the fork would claim every offset that the other log writes later.
+    if (this.#hasEnded(lineage))
+      fork.last.offset = Math.max(offset, fork.after, ports.node.replicated().sessions.restoredFrom)
     // The other log may be idle, and then reads only the head.
     if (fork.objects.length > 0)
       await ports.objects.putJson(singleName('heads', lineage.id), chunks.confirmed!)
@@ -335,11 +339,14 @@ export class Archiver implements NodeArchiver {
   }
 
   async #beginLineage(replaced: Lineage | undefined, fork?: Fork): Promise<void> {
-    const { random, logger, objects, clock, retainMs } = this.#ports!
+    const { random, logger, objects, clock, retainMs, node } = this.#ports!
     const id = (this.#nextId ??= Math.floor(random() * 2 ** 48)
       .toString(16)
       .padStart(12, '0'))
-    const exit: Exit = { atMs: clock.wallTime(), retainMs, fork }
+    // Without a fork, only a jump ends a lineage.
+    const { restoredFrom } = node.replicated().sessions
+    const reached = fork === undefined && restoredFrom > 0 ? restoredFrom : undefined
+    const exit: Exit = { atMs: clock.wallTime(), retainMs, fork, reached }
     if (replaced !== undefined) await objects.putJson(exitName(replaced.id, id), exit)
     await this.#recordLineage(id, replaced)
     this.#nextId = undefined

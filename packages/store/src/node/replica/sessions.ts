@@ -97,13 +97,19 @@ export class Sessions<Answer> {
     return this.#sessions.get(restoreMarker)?.bornAt ?? 0
   }
 
-  /** A copy whose `restoredAt` is `offset`. */
-  withRestoreAt(offset: Offset): Sessions<Answer> {
+  /** The offset of the last write before `restoredAt`; 0 if release 0.9 or earlier has made that jump. */
+  get restoredFrom(): Offset {
+    return this.#sessions.get(restoreMarker)?.acknowledged ?? 0
+  }
+
+  /** A copy for a store whose offset jumps from `from` to `offset`. */
+  withRestoreAt(offset: Offset, from: Offset): Sessions<Answer> {
     // It is never the least recently used, so it is never evicted.
     const marker = {
       id: restoreMarker,
       bornAt: offset,
-      acknowledged: 0,
+      // Two jumps without a write between them count as one.
+      acknowledged: from === this.restoredAt ? this.restoredFrom : from,
       lastUsedAt: restoreMarker,
       answers: [],
     }

@@ -120,7 +120,11 @@ const forkSchema = z.object({
 /** Where a log has parted from another in their lineage. */
 export type Fork = z.output<typeof forkSchema>
 
-export const exitSchema = claimSchema.extend({ fork: forkSchema.optional() })
+export const exitSchema = claimSchema.extend({
+  fork: forkSchema.optional(),
+  /** The offset of the store's last write before its offsets jumped. Release 0.9 writes none. */
+  reached: count.optional(),
+})
 
 /** Says that a store has begun a new lineage from this one: after a restore, or because of a `fork`. */
 export type Exit = z.output<typeof exitSchema>

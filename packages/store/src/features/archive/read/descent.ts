@@ -93,7 +93,7 @@ function basesToCompare(lineage: StoredLineage, point: BatchPoint): BaseName[] {
 }
 
 /** Whether the log of `later` has had the rows of the point. @returns undefined if the spans cannot tell */
-function verdictOf(later: Manifest, { base, point }: Reached): boolean | undefined {
+export function verdictOf(later: Manifest, { base, point }: Omit<Reached, 'crossing'>): boolean | undefined {
   const isHeld = holds(later.spans?.list, point)
   if (isHeld !== false || point.offset > base.point.offset) return isHeld
   // The point is the base, whose batch may have no records. It may then follow `later`, or a fork at this very offset.

@@ -17,6 +17,7 @@ import { Chain, missingBases } from './chain.ts'
 import { checkDescent } from './descent.ts'
 import { rivalsAt } from './fork-detector.ts'
 import { otherLogError, rivalsError } from './forks.ts'
+import { Jumps, type JumpWarning } from './jumps.ts'
 import type { End, StoredLineage } from './lineages.ts'
 
 /** What a restore is to reach. */
@@ -24,6 +25,8 @@ export interface Destination {
   readonly lineage: StoredLineage
   /** The lineage that was asked for, if the point precedes the fork at which that one has begun. */
   readonly heir: StoredLineage | undefined
+  /** Every readable lineage of the archive. */
+  readonly all: readonly StoredLineage[]
   readonly until: Until
   readonly end: End
 }
@@ -37,6 +40,7 @@ export interface Route {
   readonly purge: PurgeStart | undefined
   /** The offset of a later gap or fork, across which nothing shows that the log has had the point. */
   readonly unlinkedAt: number | undefined
+  readonly warnings: readonly JumpWarning[]
 }
 
 const stepBytes = 2_097_152
@@ -49,7 +53,7 @@ export async function findRoute(
   spool: Spool,
   onRead: (bytes: number) => void,
 ): Promise<Route> {
-  const { lineage, until, end } = destination
+  const { lineage, heir, all, until, end } = destination
   if ((until.offset ?? 0) > end.offset)
     throw new StoreError('STORE_ARCHIVE_GAP', `the archive ends at offset ${end.offset}`, {
       offset: end.offset,
@@ -72,9 +76,13 @@ export async function findRoute(
     bytes = 0
   }
   const chain = new Chain(objects, lineage, base)
+  const jumps = new Jumps(lineage, all, base)
   for await (const { batches, ...after } of chain.transactions(until, onRead)) {
     // A batch without records may be of one log alone, although both have the rows at its offset.
-    if (after.offset > point.offset) reachedBy = batches.at(-1)!.decoded.id
+    if (after.offset > point.offset) {
+      reachedBy = batches.at(-1)!.decoded.id
+      jumps.passed({ id: reachedBy, offset: after.offset })
+    }
     point = after
     if (batches[0]!.decoded.history?.mark?.kind === 'purge') purge = { ...after, position: 0 }
     step.push(...batches)
@@ -99,7 +107,9 @@ export async function findRoute(
     point.offset >= base.point.offset && !isBeyond(point, until),
     'a route ends between its base and `until`',
   )
-  return { point, steps, purge, unlinkedAt }
+  // A caller who has named an heir wants the log of that store, whatever other stores have had.
+  const warnings = heir === undefined ? await jumps.warnings(objects, point, destination) : []
+  return { point, steps, purge, unlinkedAt, warnings }
 }
 
 /** Why no base lies before the destination. */
