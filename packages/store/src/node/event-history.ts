@@ -190,6 +190,11 @@ export class EventHistory {
     return this.#requester.isExpected && this.#options.replica.history === undefined
   }
 
+  /** The history has not begun, although this node wants it or has been asked for it as the leader. */
+  get isRequested(): boolean {
+    return this.#isWanted && this.#options.replica.history === undefined
+  }
+
   /** See the metric `store_rewrite_remaining`. */
   get rewriteRemaining(): number {
     const { history } = this.#options.replica

@@ -1,4 +1,5 @@
 import { type Cancel, raceSignal, sleep } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import type { NodeArchiver } from '../../node/node-options.ts'
 import type { Replica } from '../../node/replica/replica.ts'
 import { Lag } from '../../node/status/lag.ts'
@@ -170,6 +171,7 @@ export class Archiver implements NodeArchiver {
   drain(): Promise<void> {
     return (this.#drained ??= this.#finish(async () => {
       if (this.#ports === undefined || !this.#leads) return
+      await this.#awaitHistory(this.#ports)
       // The first step may only begin a lineage, and the second may find another log in it.
       for (let count = 0; count < 3; count++) await this.#step()
       if (this.#writers?.chunks.hasBase !== false) return
@@ -185,6 +187,19 @@ export class Archiver implements NodeArchiver {
     this.#cancelLimit?.()
     this.#closed.abort()
     await Promise.all(Object.values(this.#loops))
+  }
+
+  /** A base that preceded a requested history would lack the events that are acknowledged already. */
+  async #awaitHistory({ node: { eventHistory }, clock, logger, signal }: WriterPorts): Promise<void> {
+    if (!eventHistory.isRequested || this.#hasMoved || this.#backlog.last.offset === 0) return
+    const err = await within(clock, closeMs / 2, eventHistory.untilOn(signal)).catch(
+      (error: unknown) => error,
+    )
+    if (eventHistory.isRequested)
+      logger.warn(
+        { code: 'STORE_ARCHIVE_STALLED', err },
+        'the store closes before its permanent history is on, so the archive gets its rows but no events',
+      )
   }
 
   /** Stops the loops, and runs `work` in what is left of the time for closing. After a failure, it does nothing. */

@@ -1,0 +1,33 @@
+// Virtual time.
+import { until } from '@quorate/testkit'
+import t, { type Test } from 'tap'
+import { restoreStore } from '../../src/index.ts'
+import { contentsOf, MemoryBucket } from '../support/archiving.ts'
+import { people } from '../support/people.ts'
+import { threeNodes } from '../support/three-nodes.ts'
+
+/** The leader of two of three voters waits a quarter of `commandTimeoutMs` for the third before it switches the history on. */
+async function closeAtOnce(t: Test, commandTimeoutMs: number) {
+  const { open, node, logged } = await threeNodes(t)
+  const bucket = new MemoryBucket()
+  const options = { history: 'permanent', archive: { bucket }, commandTimeoutMs }
+  await Promise.all([open(1, people, options), open(2, people, options)])
+  const leaderId = () => node(1).members.view().leaderId
+  await until(() => leaderId() !== undefined)
+  const leader = node(leaderId())
+  await leader.execute.note({ user: 'ann', text: 'event' })
+  await leader.execute.describe({ user: 'ann', text: 'row' })
+  await leader.close()
+  await using restored = await restoreStore(people, { bucket }, { path: `${t.testdirName}/restored` })
+  const { events, rows } = await contentsOf(restored)
+  const warnings = logged.filter(({ message }) => /archiv/.test(message)).map(({ code }) => code)
+  return { events: events.length, rows: rows.length, warnings }
+}
+
+t.test('a closing leader waits for a requested history, and archives its events', async (t) => {
+  t.same(await closeAtOnce(t, 4_000), { events: 1, rows: 1, warnings: [] })
+})
+
+t.test('it archives the rows with a warning if the history takes too long', async (t) => {
+  t.same(await closeAtOnce(t, 120_000), { events: 0, rows: 1, warnings: ['STORE_ARCHIVE_STALLED'] })
+})
