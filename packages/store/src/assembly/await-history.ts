@@ -22,9 +22,12 @@ const lasting: ReadonlySet<string | undefined> = new Set([
   'STORE_UPGRADE_PENDING',
 ])
 
+/** With these, the request has got no response from a leader. */
+const unanswered: ReadonlySet<string | undefined> = new Set(['STORE_NO_LEADER', 'STORE_OVERLOADED'])
+
 /**
  * Waits for a permanent history that is requested and has not begun. The leader acknowledges events meanwhile, and a copy without the
- * history would lack them. It warns instead if the history cannot begin.
+ * history would lack them. It warns instead if the history cannot begin, or if no leader says whether it is requested.
  *
  * @throws STORE_NO_LEADER, STORE_CLOSED, STORE_FAILED, the signal's reason
  */
@@ -42,7 +45,11 @@ export async function awaitRequestedHistory(
     signal?.throwIfAborted()
     const code = errorCode(error)
     // Without the option, the usual response is that no member has it.
-    if (!wantsHistory && code !== 'STORE_UPGRADE_PENDING') return
+    if (!wantsHistory && code !== 'STORE_UPGRADE_PENDING') {
+      const message = `${copy} has the rows but no events, and no leader has said whether another member has requested a permanent history`
+      if (unanswered.has(code)) node.parts.logger.warn({ code }, message)
+      return
+    }
     if (!lasting.has(code)) throw error
     node.parts.logger.warn({ code }, `${copy} ${lacksEvents}: ${(error as Error).message}`)
   }

@@ -1,0 +1,29 @@
+// Virtual time.
+import { setTimeout as sleep } from 'node:timers/promises'
+import t from 'tap'
+import { backupStore } from '../../src/index.ts'
+import { people } from '../support/people.ts'
+import { threeNodes } from '../support/three-nodes.ts'
+
+t.test(
+  'a backup by a node without `history` warns if its quorum fails before the history is on',
+  async (t) => {
+    const { open, logged } = await threeNodes(t)
+    const options = { commandTimeoutMs: 20_000 }
+    const [store, other] = await Promise.all([
+      open(1, people, options),
+      open(2, people, { ...options, history: 'permanent' }),
+    ])
+    await other.members.transferLeadership(2)
+    await store.execute.note({ user: 'ann', text: 'first' })
+    const backup = backupStore(store, `${t.testdirName}/backup`)
+    // The backup has passed its barrier, and the leader still waits for the third voter.
+    await sleep(500)
+    await other.close()
+    await backup
+    t.match(
+      logged.filter(({ message }) => message.startsWith('the backup')),
+      [{ code: 'STORE_NO_LEADER', message: /no events/ }],
+    )
+  },
+)
