@@ -46,7 +46,12 @@ export function nodeCommands<D extends Definition>(
     restoredAt: () => replicated().sessions.restoredAt,
     wantsSpans: () => options.archiver !== undefined || replica.spans.length > 0,
     taggers: history.comparison.taggers,
-    history: new TransactionHistory({ catalog: engine.events, history, state: () => replica.history }),
+    history: new TransactionHistory({
+      catalog: engine.events,
+      history,
+      state: () => replica.history,
+      hasAuthorization: options.authorization !== undefined,
+    }),
     time,
     timeoutMs,
   })

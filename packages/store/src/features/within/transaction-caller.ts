@@ -184,7 +184,7 @@ export class TransactionCaller {
     before: Viewed,
     decision: Decision,
     call: Call | undefined,
-    hashes: CallHashes | undefined,
+    hashes: readonly CallHashes[] | undefined,
     now: number,
   ): Viewed {
     const { engine, random, taggers, wantsSpans } = this.#options
@@ -196,7 +196,7 @@ export class TransactionCaller {
     const tags = new TagWriter(engine.events, taggers)
     if (before.storesTags) tags.add(engine.events.written(records, before.state.offset), state.offset)
     const { metadata } = metadataOf(before, decision, call)
-    const receipts = hashes ? receiptsOf(hashes, answer) : []
+    const receipts = hashes?.flatMap((each) => receiptsOf(each, answer)) ?? []
     const hasHistory = tags.length + metadata.length + receipts.length > 0
     const history = hasHistory
       ? { metadata, receipts, ...(tags.length > 0 && { tags: tags.take() }) }

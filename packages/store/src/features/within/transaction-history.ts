@@ -16,7 +16,7 @@ import { erasuresIn, type ReadPage } from '../../client/events/erasures.ts'
 import type { EventReader } from '../../client/events/event-reader.ts'
 import { conditionFailed } from '../../client/calls/node-errors.ts'
 import { assertAfterKept } from '../../node/leader/erased-after.ts'
-import { type CallHashes, firstResult, hashesOf } from '../../node/leader/receipts.ts'
+import { type CallHashes, firstResult, hashesOf, principalOfNodes } from '../../node/leader/receipts.ts'
 import { laterEvents, laterReceipt, type Viewed } from './transaction-view.ts'
 
 /** Dependencies of a {@link TransactionHistory}. */
@@ -30,6 +30,7 @@ export interface TransactionHistoryOptions {
     untilOn(signal: AbortSignal): Promise<void>
   }
   readonly state: () => HistoryState | undefined
+  readonly hasAuthorization: boolean
 }
 
 /**
@@ -48,24 +49,30 @@ export class TransactionHistory {
     return this.#options.history.untilOn(signal)
   }
 
-  hashesOf(command: string, input: Uint8Array, { idempotencyKey }: Call): CallHashes | undefined {
-    return idempotencyKey === undefined ? undefined : hashesOf([anonymous, command, idempotencyKey], input)
+  /**
+   * The hashes under which a key is looked up and stored: that of `execute`, and the anonymous one, which is the only one that
+   * `within` uses in release 0.9. Without the second, a retry would execute again across an upgrade or a rollback.
+   */
+  hashesOf(command: string, input: Uint8Array, { idempotencyKey }: Call): CallHashes[] | undefined {
+    if (idempotencyKey === undefined) return undefined
+    const principals = new Set([principalOfNodes(this.#options.hasAuthorization), anonymous])
+    return Array.from(principals, (principal) => hashesOf([principal, command, idempotencyKey], input))
   }
 
   /** The result of an earlier call with the same key. @throws STORE_IDEMPOTENCY_MISMATCH, STORE_INDEX_FAILED */
   firstResult(
     view: Viewed,
-    hashes: CallHashes,
+    hashes: readonly CallHashes[],
     now: number,
     signal: AbortSignal,
   ): Promise<Uint8Array | undefined> {
-    return this.#withIndex(signal, (index) =>
-      firstResult(
-        { receipt: (key, since) => laterReceipt(view, key) ?? index.receipt(key, since) },
-        hashes,
-        now,
-      ),
-    )
+    return this.#withIndex(signal, (index) => {
+      const receipt: EventIndex['receipt'] = (key, since) =>
+        laterReceipt(view, key) ?? index.receipt(key, since)
+      let result: Uint8Array | undefined
+      for (const each of hashes) result ??= firstResult({ receipt }, each, now)
+      return result
+    })
   }
 
   /** @throws STORE_CONDITION_FAILED, and the errors of `events` */

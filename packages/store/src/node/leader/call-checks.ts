@@ -10,7 +10,7 @@ import type { ExecutedBatch } from './executed-batch.ts'
 import { LeaderEntities, type LeaderEntitiesOptions } from './leader-entities.ts'
 import { PassingMap } from './passing-map.ts'
 import { CheckedOptions, type PendingCommand } from './pending-command.ts'
-import { assertKeepable, firstResult, hashBytes, hashesOf, receiptsOf } from './receipts.ts'
+import { assertKeepable, firstResult, hashBytes, hashesOf, principalOfNodes, receiptsOf } from './receipts.ts'
 import { UncommittedEvent, UncommittedEvents } from './uncommitted-events.ts'
 import type { WrittenEvent } from '../../state-machine/events/event-catalog.ts'
 
@@ -157,8 +157,7 @@ export class CallChecks {
   #begin({ request: { command, input, onBehalfOf, options } }: PendingCommand): CheckedOptions {
     const { clock, waitMs, hasAuthorization } = this.#options
     const { isFromNode, idempotencyKey, condition, erase } = options as Call
-    const ofNodes = hasAuthorization ? null : anonymous
-    const principal = isFromNode ? ofNodes : (onBehalfOf?.principal ?? anonymous)
+    const principal = isFromNode ? principalOfNodes(hasAuthorization) : (onBehalfOf?.principal ?? anonymous)
     const hashes =
       idempotencyKey === undefined ? undefined : hashesOf([principal, command, idempotencyKey], input, erase)
     return new CheckedOptions(clock.now() + waitMs, condition?.after ?? 0, hashes)

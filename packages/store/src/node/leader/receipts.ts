@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { anonymous } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import { type ReceiptEntry, receiptLifetimeMs } from '../../protocol/history/history-entry.ts'
@@ -41,6 +42,11 @@ export function assertKeepable(command: string, call: Call | undefined, { again,
     const message = `the result of ${command} is ${answer.length} bytes; the limit with an idempotencyKey is ${maxReceiptBytes}`
     throw new StoreError('STORE_ANSWER_INVALID', message, { bytes: answer.length })
   }
+}
+
+/** The principal of the calls that nodes make themselves. Without an authorization, any caller may name any principal. */
+export function principalOfNodes(hasAuthorization: boolean): string | null {
+  return hasAuthorization ? null : anonymous
 }
 
 /** @param name - the principal, the command and the idempotency key @param erase - counts as a part of the input */
