@@ -13,6 +13,13 @@ export const maxDepth = 64
 /** How many elements, pairs and objects one record may have in all. */
 export const maxElements = 1_000_000
 
+/** The bytes exceed {@link maxElements}, under any definition. */
+export class TooManyElementsError extends UnreadableBytesError {
+  constructor() {
+    super(`they have more than ${maxElements} elements`)
+  }
+}
+
 const standardExtensions: ReadonlySet<number> = new Set([0, 0x42, 0xff])
 
 const nothing: Buffer = Buffer.alloc(0)
@@ -84,8 +91,7 @@ export class ByteReader {
   /** Counts elements that are made without bytes of their own: defaults. */
   addElements(count: number): void {
     this.#elements += count
-    if (this.#elements > maxElements)
-      throw new UnreadableBytesError(`they have more than ${maxElements} elements`)
+    if (this.#elements > maxElements) throw new TooManyElementsError()
   }
 
   /** Bytes that were read, copied. */
@@ -286,8 +292,7 @@ export class ByteReader {
     this.#elements += count
     // Each takes a byte at least, so nothing is made room for that cannot be there.
     if (count > this.#end - this.at) throw new UnreadableBytesError('they end too early')
-    if (this.#elements > maxElements)
-      throw new UnreadableBytesError(`they have more than ${maxElements} elements`)
+    if (this.#elements > maxElements) throw new TooManyElementsError()
     return count
   }
 

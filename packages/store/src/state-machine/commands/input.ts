@@ -1,5 +1,10 @@
 import { StoreError } from '../../errors.ts'
-import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
+import {
+  ByteReader,
+  maxElements,
+  TooManyElementsError,
+  UnreadableBytesError,
+} from '../../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Codec } from '../../schema/codecs/codec.ts'
 import { objectCodec, optionalCodec } from '../../schema/codecs/composite-codecs.ts'
@@ -50,7 +55,7 @@ export class InputCodec {
    *
    * @param provenance - of the command that passes it, if that is watched
    * @param isInferred - whether that command uses the deprecated inference
-   * @throws STORE_INPUT_INVALID
+   * @throws STORE_INPUT_INVALID, STORE_INPUT_TOO_LARGE
    */
   parse(input: unknown, name: string, provenance?: Provenance, isInferred = false): object {
     let prepared = input
@@ -60,7 +65,11 @@ export class InputCodec {
       throw invalidInput(name, error)
     }
     write(this.#parsed, this.#fields.withMarksOnFields(prepared), name)
-    return this.#parsed.read(reader.reset(scratch.bytes, 0, scratch.length)) as object
+    try {
+      return this.#parsed.read(reader.reset(scratch.bytes, 0, scratch.length)) as object
+    } catch (error) {
+      throw invalidInput(name, error)
+    }
   }
 
   /** Serializes the input of the command `name` for the leader. @throws STORE_INPUT_INVALID */
@@ -75,20 +84,20 @@ export class InputCodec {
    * Parses what {@link pack} serialized, possibly under another definition.
    *
    * @returns undefined if the bytes do not fit this definition
-   * @throws STORE_INPUT_INVALID: a converting field rejects its value
+   * @throws STORE_INPUT_INVALID: a converting field rejects its value; STORE_INPUT_TOO_LARGE
    */
   unpack(bytes: Uint8Array, name: string): object | undefined {
-    if (!this.#converts) return this.#read(bytes)
+    if (!this.#converts) return this.#read(bytes, name)
     const known = this.#requests.get(bytes)
     if (known !== undefined) return known
-    const sent = this.#read(bytes)
+    const sent = this.#read(bytes, name)
     if (sent === undefined) return undefined
     const input = this.parse(sent, name)
     this.#requests.set(bytes, input)
     return input
   }
 
-  #read(bytes: Uint8Array): object | undefined {
+  #read(bytes: Uint8Array, name: string): object | undefined {
     const wire = this.#wire
     try {
       const input = wire.read(reader.reset(bytes)) as object
@@ -100,6 +109,7 @@ export class InputCodec {
       if (scratch.bytes.compare(bytes, 0, bytes.length, 0, scratch.length) === 0) return input
       return wire.read(reader.reset(scratch.bytes, 0, scratch.length)) as object
     } catch (error) {
+      if (error instanceof TooManyElementsError) throw invalidInput(name, error)
       if (
         error instanceof UnreadableBytesError ||
         (error instanceof StoreError && error.code === 'STORE_INPUT_INVALID')
@@ -137,6 +147,10 @@ function write(codec: Codec, input: unknown, name: string): void {
 }
 
 function invalidInput(name: string, error: unknown): unknown {
+  if (error instanceof TooManyElementsError) {
+    const message = `the input of ${name} has more than ${maxElements} elements, counting each item and each field; split it into several calls`
+    return new StoreError('STORE_INPUT_TOO_LARGE', message)
+  }
   if (!(error instanceof ValueError)) return error
   const where = [name, ...error.path].join('.')
   return new StoreError('STORE_INPUT_INVALID', `${where}: ${error.message}`, { path: error.path })
