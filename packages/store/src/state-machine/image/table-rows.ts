@@ -2,6 +2,7 @@ import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { FieldNames, Key, KeyPart } from '../../schema/definition/parts.ts'
 import type { RowChange, Rows } from '../../schema/definition/rows.ts'
 import type { Ordered, Range } from '../../schema/definition/tables.ts'
+import { showRows } from './inspect-rows.ts'
 import { compareKeys, indexBound, indexPart } from './key-order.ts'
 import { type AnyRow, keyOf, type Layout } from './row-indexes.ts'
 import { isSame } from './same.ts'
@@ -23,6 +24,10 @@ interface Path {
 
 /** The queries and constraints of a table, whatever stores its rows. Immutable, but for the owner that is making it. */
 export abstract class TableRows implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
+  static {
+    showRows(this)
+  }
+
   readonly #layout: Layout
   #writes = 0
 

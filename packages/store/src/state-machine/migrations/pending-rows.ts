@@ -1,6 +1,7 @@
 import type { FieldNames, Key } from '../../schema/definition/parts.ts'
 import type { Ordered, Range } from '../../schema/definition/tables.ts'
 import type { StoreError } from '../../errors.ts'
+import { showRows } from '../image/inspect-rows.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
 import type { TableRows } from '../image/table-rows.ts'
 import { type Conversion, type MigratingTable, RowConverter } from './row-converter.ts'
@@ -23,6 +24,10 @@ export interface Stage {
  * replaying old records runs no migration.
  */
 export class PendingRows implements Ordered<Key, AnyRow> {
+  static {
+    showRows(this)
+  }
+
   readonly contents: Stage & StoredRows
   readonly #table: MigratingTable
   readonly #storage: RowStorage

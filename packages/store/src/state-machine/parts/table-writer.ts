@@ -12,6 +12,7 @@ import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 import type { Access, PartHandler } from './part-handler.ts'
 import { editorOf } from './row-editor.ts'
 import type { RowRecords } from './row-records.ts'
+import { showRows } from '../image/inspect-rows.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
 import type { TableRows } from '../image/table-rows.ts'
 
@@ -25,6 +26,10 @@ export interface TableInfo extends PartHandler {
 
 /** A table inside a transaction. Reads see earlier writes, and writes become records. */
 export class TableWriter implements Ordered<Key, AnyRow> {
+  static {
+    showRows(this)
+  }
+
   readonly #access: Access
   protected readonly table: TableInfo
   /** A command writes to a table with `writes: 'output'`. */
