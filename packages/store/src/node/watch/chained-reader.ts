@@ -8,6 +8,8 @@ import { Retry, type RetryPorts } from '../../problems/retry.ts'
 export interface ChainedReaderOptions extends RetryPorts {
   readonly name: string
   readonly start: Progress
+  /** See `InternalReader`. */
+  readonly startsSlowly: boolean
   /** Gives the reader the next change from `last` toward `newest`. @returns the state that the change leads to */
   readonly read: (last: Progress, newest: State) => Promise<State>
   /** Why the store has ended, if it has. */
@@ -79,14 +81,9 @@ export class ChainedReader {
   }
 
   async #read(state: State): Promise<void> {
-    const { name, clock, logger, signal } = this.#options
+    const { name, logger, signal, start, startsSlowly } = this.#options
     const { offset } = state
-    const cancel = clock.setTimer(slowMs, () => {
-      const code = 'STORE_READER_STALLED'
-      const message = 'a subscriber is slow and is blocking the subscribers after it'
-      this.#slow = { code, message, details: { reader: name }, isLogged: true }
-      logger.warn({ code, reader: name, offset }, message)
-    })
+    const cancel = startsSlowly && this.#dealt === start ? undefined : this.#reportIfSlow(offset)
     try {
       this.#dealt = await this.#options.read(this.#dealt, state)
       this.#retry.succeeded()
@@ -101,9 +98,19 @@ export class ChainedReader {
       this.#options.onFailure(offset, error)
       this.#rest(this.#retry.failed(error))
     } finally {
-      cancel()
+      cancel?.()
       this.#slow = undefined
     }
+  }
+
+  #reportIfSlow(offset: number): Cancel {
+    const { name, clock, logger } = this.#options
+    return clock.setTimer(slowMs, () => {
+      const code = 'STORE_READER_STALLED'
+      const message = 'a subscriber is slow and is blocking the subscribers after it'
+      this.#slow = { code, message, details: { reader: name }, isLogged: true }
+      logger.warn({ code, reader: name, offset }, message)
+    })
   }
 
   #rest(delayMs: number): void {

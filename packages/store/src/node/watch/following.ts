@@ -14,6 +14,12 @@ export interface ChangeReader<D extends Definition> {
   readonly read: (change: Change<D>, options: { readonly signal: AbortSignal }) => void | Promise<void>
 }
 
+/** A subscriber of Quorate's own packages. */
+export interface InternalReader<D extends Definition> extends ChangeReader<D> {
+  /** Its first image may take any time without being reported as a stall. Its owner must show that it is not ready yet. */
+  readonly startsSlowly?: boolean
+}
+
 /** A running subscription. */
 export interface Following extends AsyncDisposable {
   /**

@@ -5,7 +5,7 @@ import type { Definition } from '../../schema/definition/parts.ts'
 import { StoreError } from '../../errors.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import { ChainedReader } from './chained-reader.ts'
-import type { ChangeReader, Following } from './following.ts'
+import type { ChangeReader, Following, InternalReader } from './following.ts'
 import type { RetryPorts } from '../../problems/retry.ts'
 
 /** Dependencies of a chain of readers. */
@@ -32,9 +32,10 @@ export class ReaderChain<D extends Definition> implements Following {
     const own = this.#stop.signal
     const signal = given === undefined ? own : AbortSignal.any([given, own])
     this.#readers = checked(readers).map(
-      ({ name, read }) =>
+      ({ name, read, startsSlowly }) =>
         new ChainedReader({
           name,
+          startsSlowly,
           clock,
           random,
           logger,
@@ -83,14 +84,14 @@ export class ReaderChain<D extends Definition> implements Following {
 }
 
 /** The readers as they are now: the list and what is in it are the caller's. */
-function checked<D extends Definition>(readers: readonly ChangeReader<D>[]): ChangeReader<D>[] {
+function checked<D extends Definition>(readers: readonly InternalReader<D>[]): Required<InternalReader<D>>[] {
   const names = new Set<string>()
   return readers.map((reader) => {
-    const { name, read } = reader
+    const { name, read, startsSlowly = false } = reader
     if (typeof name !== 'string' || typeof read !== 'function')
       throw new TypeError('follow: each reader needs a `name` and a `read` function')
     if (names.has(name)) throw new TypeError(`follow: two readers are called '${name}'`)
     names.add(name)
-    return { name, read: read.bind(reader) }
+    return { name, read: read.bind(reader), startsSlowly }
   })
 }
