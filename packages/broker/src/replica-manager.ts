@@ -131,7 +131,7 @@ export class ReplicaManager {
       isEligible: (id, epoch) => isActive(set.image, id) && set.image.brokers.get(id)?.brokerEpoch === epoch,
       isAway: (id) => isAway(set.image, id),
       onWritten: () => failures.disk.written(),
-      onDiskFull: () => failures.disk.refused(),
+      onDiskFull: (error) => failures.disk.refused(error),
       onDamage: (replica, error) => failures.repairs.begin(replica, error),
       onFailure,
       onRoleChange: (replica) => this.#roleChanged(replica),

@@ -32,10 +32,10 @@ export class DiskSpace {
     if (this.isFull) this.#set(false)
   }
 
-  refused(): void {
+  refused({ message }: Error): void {
     this.failedWrites++
     this.#refusedMs = this.#options.clock.now()
-    this.#set(true)
+    this.#set(true, message)
   }
 
   /** Measures until the signal aborts, and then rejects with its reason. */
@@ -53,7 +53,7 @@ export class DiskSpace {
     }
   }
 
-  #set(isFull: boolean): void {
+  #set(isFull: boolean, cause: string = 'the disk is full'): void {
     const { logger, onChange } = this.#options
     if (isFull === this.isFull) return
     this.isFull = isFull
@@ -61,9 +61,9 @@ export class DiskSpace {
     if (isFull)
       logger.error(
         fields,
-        'the disk is full; this broker stores no records and hands over its partitions until space is freed',
+        `${cause}; this broker stores no records and hands over its partitions until it can write again`,
       )
-    else logger.info(fields, 'the disk has room again')
+    else logger.info(fields, 'this broker accepts records again')
     onChange()
   }
 }

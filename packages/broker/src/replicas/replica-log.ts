@@ -25,8 +25,8 @@ export interface LogContext {
   readonly buffer: (bytes: number) => void
   /** Records were written. */
   readonly onWritten: () => void
-  /** A change wrote nothing because the disk is full. */
-  readonly onDiskFull: () => void
+  /** A change wrote nothing because the disk is full, or the process lacks file descriptors or memory. */
+  readonly onDiskFull: (error: Error) => void
   /** The storage has failed as a whole. The log takes no more changes. */
   readonly onFailure: (name: string, error: unknown) => void
 }
@@ -380,7 +380,7 @@ export class ReplicaLog {
       // A log that exists but did not open must not pass for an empty one.
       const isUsable = this.#stored !== undefined || !this.exists
       if (isDamage(error)) this.#damaged(error)
-      else if (isRefusal(error) && isUsable) this.#context.onDiskFull()
+      else if (isRefusal(error) && isUsable) this.#context.onDiskFull(error as Error)
       else {
         this.#isClosed = true
         this.#context.onFailure(this.#name, error)

@@ -1,4 +1,5 @@
 import { OfflineDirectory } from '@quorate/controller'
+import { LogError } from '@quorate/log'
 import t from 'tap'
 import { ok, RecordCluster } from '../support/record-cluster.ts'
 
@@ -53,4 +54,12 @@ t.test('a replica on a full disk leads again when no other can', async (t) => {
   await cluster.stop(12)
   await cluster.untilLeader(11)
   t.same(await cluster.consume(), ['0:a'])
+})
+
+t.test('a broker without file descriptors logs that cause, and no full disk', async (t) => {
+  const cluster = await RecordCluster.create(t, [11], {}, patient)
+  cluster.faults(11).refusal = new LogError('LOG_DISK_FULL', 'the process lacks file descriptors')
+  t.match(await cluster.append(['a']), { error: 'KAFKA_STORAGE_ERROR' })
+  t.match(cluster.logged.join(), 'the process lacks file descriptors; this broker stores no records')
+  t.notMatch(cluster.logged.join(), 'the disk is full')
 })

@@ -10,6 +10,8 @@ const isRefusable = ({ batches, usesReserve }: PartitionWrite): boolean =>
 /** Injects faults into a memory storage. Damage belongs to a log, so it follows a rename. */
 export class StorageFaults {
   isFull = false
+  /** Refuses writes although the disk has room. */
+  refusal: Error | undefined
   readonly #damage = new Map<PartitionLog, Operation>()
   readonly #patched = new WeakSet<PartitionLog>()
   readonly #open: PartitionStorage['open']
@@ -42,6 +44,7 @@ export class StorageFaults {
         if (this.#damage.get(log) === operation) throw coded('LOG_CORRUPT')
         if (this.isFull && operation === 'write' && isRefusable(given[0] as PartitionWrite))
           throw coded('LOG_DISK_FULL')
+        if (this.refusal !== undefined && operation === 'write') throw this.refusal
         return original(...given)
       }
     }
