@@ -60,10 +60,15 @@ async function* partitionsOf(
   names: readonly string[],
   partitions: readonly number[] | undefined,
 ): AsyncGenerator<readonly TopicPartitions[], void, undefined> {
-  if (partitions !== undefined) return yield [{ topic: names[0]!, partitions }]
+  if (partitions !== undefined) return yield* slicesOf(names[0]!, partitions).map((slice) => [slice])
   const first = { topics: names.length === 0 ? null : [...names] }
   for await (const { topics } of pages((input) => execute.describeTopics(input), first)) {
-    const slices = topics.flatMap((topic) => slicesOf(topic.name, topic.partitions))
+    const slices = topics.flatMap(({ name, partitions: length }) =>
+      slicesOf(
+        name,
+        Array.from({ length }, (_, id) => id),
+      ),
+    )
     yield* chunks(slices, {
       mostItems: 1_000,
       mostWeight: maxNamed,
@@ -72,13 +77,9 @@ async function* partitionsOf(
   }
 }
 
-/** All partitions of a topic, in groups that fit one request. */
-function slicesOf(topic: string, count: number): readonly TopicPartitions[] {
-  const ids = Array.from({ length: count }, (_, id) => id)
-  return Array.from({ length: Math.ceil(count / atOnce) }, (_, slice) => ({
-    topic,
-    partitions: ids.slice(slice * atOnce, (slice + 1) * atOnce),
-  }))
+/** Partitions of a topic, in groups that fit one request. */
+function slicesOf(topic: string, ids: readonly number[]): readonly TopicPartitions[] {
+  return Array.from(chunks(ids, { mostItems: atOnce }), (partitions) => ({ topic, partitions }))
 }
 
 /** One line a partition. */

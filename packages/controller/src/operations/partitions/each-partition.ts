@@ -4,15 +4,15 @@ import type { Cluster } from '../../state/cluster.ts'
 import { inTurns } from '../topics/in-turns.ts'
 
 /** Topics and partitions that a request may name. The log stores the results for them. */
-const mostNamed = 5_000
+const mostNamed = 10_000
 
 type Named = readonly { readonly partitions: readonly unknown[] }[]
 
 /** Whether a request is within that limit. */
 export const areFew = (topics: Named): boolean =>
-  topics.reduce((count, { partitions }) => count + 1 + partitions.length, 0) <= 2 * mostNamed
+  topics.reduce((count, { partitions }) => count + 1 + partitions.length, 0) <= mostNamed
 /** The message for a request that is not. */
-export const areMany = { error: `may name at most ${mostNamed} partitions` }
+export const areMany = { error: `may name at most ${mostNamed} topics and partitions together` }
 
 /** Topics with some of their partitions, as requests name them. */
 export const topicList = <Topic extends z.ZodType<Named[number]>>(topic: Topic) =>
