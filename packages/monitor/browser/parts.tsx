@@ -30,6 +30,7 @@ export function Plain({ text = '' }: { readonly text: string | undefined }) {
 /** The console changes nothing. It shows the commands that do. */
 export function Actions({ actions }: { readonly actions: readonly Action[] }) {
   const [copied, setCopied] = useState<string>()
+  if (actions.length === 0) return null
   return (
     <div class="card actions" role="group" aria-label="Commands">
       {actions.map(({ title, command }) => (

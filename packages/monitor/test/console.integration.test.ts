@@ -128,5 +128,7 @@ t.test(
     t.match(await row.filter({ hasText: 'Noted' }).textContent(), 'a\\u202eb{"name":"a\\u202eb","text":"50"}')
     await page.getByRole('link', { name: 'Consumers' }).click()
     t.equal(await row.filter({ hasText: 'UTC' }).locator('.badge').textContent(), 'stuck')
+    t.notMatch(await page.locator('nav').first().textContent(), /\d/, 'no key hint reads as a count')
+    t.equal(await page.getByRole('group', { name: 'Commands' }).count(), 0, 'no command can reach this store')
   },
 )

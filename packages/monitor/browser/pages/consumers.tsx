@@ -45,14 +45,16 @@ export function Consumers({ query, data }: PageProps<'consumers'>) {
               ['Last failure', ({ failure }) => (failure ? <Failure {...failure} /> : '–'), 'wrap'],
             ]}
           />
-          {data.consumers.map(({ name, actions }) => (
-            <section key={name}>
-              <h2>
-                <Plain text={name} />
-              </h2>
-              <Actions actions={actions} />
-            </section>
-          ))}
+          {data.consumers
+            .filter(({ actions }) => actions.length > 0)
+            .map(({ name, actions }) => (
+              <section key={name}>
+                <h2>
+                  <Plain text={name} />
+                </h2>
+                <Actions actions={actions} />
+              </section>
+            ))}
         </>
       )}
     </>

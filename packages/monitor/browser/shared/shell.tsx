@@ -52,8 +52,9 @@ function Console({ sections, pages, subjectKeys }: AnySite) {
               href={href(one)}
               aria-current={one === section ? 'page' : undefined}
               aria-keyshortcuts={String(at + 1)}
+              title={`Shortcut: press ${at + 1}`}
             >
-              {title} <kbd aria-hidden="true">{at + 1}</kbd>
+              {title}
             </a>
           ))}
         </nav>

@@ -21,6 +21,14 @@ export function action(title: string, words: string, flags: Flags, operand?: str
   return { title, command: ['quorate', words, ...before, ...options, ...after].join(' ') }
 }
 
+/** The commands connect to the store, so a store without a listener has none. */
+export function offered(
+  { address }: { readonly address: string | undefined },
+  actions: readonly Action[],
+): readonly Action[] {
+  return address === undefined ? [] : actions
+}
+
 export function storeActions({ members, problems }: StoreStatus, bootstrap: string | undefined): Action[] {
   const voters = members.filter(({ isVoter }) => isVoter)
   const absent = voters.filter(({ offset }) => offset === undefined)

@@ -7,7 +7,7 @@ import { ConsoleError } from '../web/errors.ts'
 import { pageSize, prepareView, type View, wholeNumber } from '../web/view.ts'
 import { onCluster, type Viewer } from '../web/viewer.ts'
 import type { ConsolePages } from '../web/web-console.ts'
-import { action, consumerActions, isStuck, storeActions } from './actions.ts'
+import { action, consumerActions, isStuck, offered, storeActions } from './actions.ts'
 import type { EventRow, Pages } from './pages.ts'
 import { problemRows } from './problem-rows.ts'
 
@@ -51,7 +51,8 @@ const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
       )
       // The status of a member has its messages too.
       const members = status.members.map((member) => Object.assign(member, { status: undefined }))
-      return { ...status, members, problems, actions: storeActions(status, sources.store.address) }
+      const actions = offered(sources.store, storeActions(status, sources.store.address))
+      return { ...status, members, problems, actions }
     },
   }),
   tables: view({
@@ -85,9 +86,9 @@ const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
         ),
         next: next === undefined ? null : JSON.stringify(next),
         isPartial: hasMore && next === undefined,
-        actions: [
+        actions: offered(store, [
           action('Print these rows', 'store rows', { projection, key, bootstrap: store.address }, table),
-        ],
+        ]),
       }
     },
   }),
@@ -117,7 +118,7 @@ const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
       return {
         events: all.slice(0, pageSize),
         older: all[pageSize]?.offset ?? null,
-        actions: [
+        actions: offered(store, [
           action('Print these events', 'events', {
             tag,
             type,
@@ -125,7 +126,7 @@ const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
             limit: pageSize,
             bootstrap: store.address,
           }),
-        ],
+        ]),
       }
     },
   }),
@@ -146,7 +147,7 @@ const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
       const consumers = shown.map((consumer) => {
         // The tags of its query can name a person, so they stay out.
         const { name, state, nodeId, position, lagMs, pending, parked, failure } = consumer
-        const actions = consumerActions(consumer, store.address)
+        const actions = offered(store, consumerActions(consumer, store.address))
         return {
           name,
           state,
