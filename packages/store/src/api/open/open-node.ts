@@ -124,7 +124,12 @@ function listenersOf(options: ValidOptions): Pick<MonitoredStore, 'authenticatio
     authentications: [...options.clientListeners, member].flatMap(
       (listener) => listener?.authentication ?? [],
     ),
-    address: first?.advertised ?? first?.listen ?? member?.peers[member.id ?? -1] ?? member?.listen,
+    address:
+      first?.advertised ??
+      first?.listen ??
+      member?.peers[member.id ?? -1] ??
+      member?.listen ??
+      Object.values(member?.peers ?? {})[0],
   }
 }
 
