@@ -39,6 +39,9 @@ export interface RestoreOptions extends AdvanceOptions {
  * of `changes` that resumes from an earlier offset gets a reset. The events of a permanent history keep their offsets; a stream
  * that holds one, or that is restored into disk tables, is first copied to a temporary file.
  *
+ * Start the service only after this has resolved. A restore that ends before its first committed batch leaves an empty target, which opens
+ * as a new store.
+ *
  *     await using store = await restoreStore(definition, './flags.backup', { path: './flags' })
  *     await using store = await restoreStore(definition, { bucket, until: new Date('2026-12-28T09:55:00Z') }, { path: './flags' })
  *
