@@ -56,14 +56,17 @@ export function documentedExternals({ root }: InstalledProject): string[] {
 
 /**
  * Bundles an example in both module formats, and runs it. Unlike the README's, it also uses the event index.
- * A bundled store must still know its release.
+ * A bundled store must still know its release, and the monitor must load.
  */
 export function checkBundles(project: InstalledProject): void {
   const external = documentedExternals(project)
   // CommonJS has no top-level await.
   const contents = storeExample(project, 'docs/event-sourcing.md')
     .replace('await store.close()', "console.log('release', (await store.status()).release)\n$&")
-    .replace(/^const store = await[^]*/m, (body) => `void (async () => {\n${body}})()`)
+    .replace(
+      /^const store = await[^]*/m,
+      (body) => `void (async () => {\nawait import('quorate/monitor')\n${body}})()`,
+    )
   for (const [format, outfile] of [
     ['esm', 'bundle.mjs'],
     ['cjs', 'bundle.cjs'],
