@@ -10,7 +10,7 @@ const server = skip ? undefined : await startPostgresql()
 t.teardown(() => server?.[Symbol.asyncDispose]())
 
 const Paid = event(1, { id: z.int() })
-const pay = command({ Paid }, Paid.fields, (tx, input, { random }) => (tx.Paid(input), random()))
+const pay = command({ Paid }, Paid.fields, (tx, input, at) => (tx.Paid(input), at.random()))
 const authorization = { isAllowed: () => true, commandNeeds: () => [] }
 
 /** Without an authorization, `within` stores and looks up the keys that release 0.9 uses with one. */
@@ -34,10 +34,11 @@ async function payBy(way: Way, name: string, id: number): Promise<number> {
   if (way === 'execute') return await store.execute.pay({ id }, { idempotencyKey: 'k' })
   const client = parts.adopt(await pool.connect(), (each) => each.release())
   await client.query('begin')
-  return await store
-    .within(client)
-    .execute.pay({ id }, { idempotencyKey: 'k' })
-    .finally(() => client.query('commit'))
+  try {
+    return await store.within(client).execute.pay({ id }, { idempotencyKey: 'k' })
+  } finally {
+    await client.query('commit')
+  }
 }
 
 const pairs = [
