@@ -1,6 +1,7 @@
 import { childLogger, type Logger, randomId } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
 import type { Change, ChangeReader } from '@quorate/store'
+import type { InternalReader } from '@quorate/store/internal'
 import { RpcError } from '@quorate/transport'
 import type { ControllerChannel } from './controller-channel.ts'
 import { deltaApplierReader } from './delta-applier/store-reader.ts'
@@ -169,8 +170,9 @@ class ClusterBroker implements Broker {
     ]
     const applier = deltaApplierReader({ brokerId: id, clock, publishers })
     // A reader that calls the controller comes late, so that the others do not wait for it.
-    const readers: readonly ChangeReader<Controller>[] = [
-      applier,
+    const readers: readonly InternalReader<Controller>[] = [
+      // The first image opens every log, and the broker is not ready until then.
+      { ...applier, startsSlowly: true },
       // Servers check their roles against the partition table, which must not wait for their failing publishers.
       ...(options.publishers.length > 0 ? [applier.duringBackoff] : []),
       this.#records?.reader ?? this.#confirmed ?? this.#inSyncSets,
