@@ -1,4 +1,4 @@
-import { type Clock, type Logger, sleep } from '@quorate/base'
+import { type Clock, errorCode, type Logger, sleep } from '@quorate/base'
 import type { PartitionStorage, StorageSpace } from '../storage/partition-log.ts'
 
 /** What {@link DiskSpace} works with. */
@@ -22,6 +22,8 @@ export class DiskSpace {
   /** The last measurement; `undefined` if the storage offers none. */
   space: StorageSpace | undefined
   readonly #options: DiskSpaceOptions
+  /** Why it refuses writes, unless that is a lack of space. */
+  #cause: string | undefined
   #refusedMs = -Infinity
 
   constructor(options: DiskSpaceOptions) {
@@ -32,10 +34,10 @@ export class DiskSpace {
     if (this.isFull) this.#set(false)
   }
 
-  refused({ message }: Error): void {
+  refused(error: Error): void {
     this.failedWrites++
     this.#refusedMs = this.#options.clock.now()
-    this.#set(true, message)
+    this.#set(true, errorCode(error) === 'LOG_DISK_FULL' ? undefined : error.message)
   }
 
   /** Measures until the signal aborts, and then rejects with its reason. */
@@ -53,17 +55,18 @@ export class DiskSpace {
     }
   }
 
-  #set(isFull: boolean, cause: string = 'the disk is full'): void {
+  #set(isFull: boolean, cause?: string): void {
     const { logger, onChange } = this.#options
     if (isFull === this.isFull) return
     this.isFull = isFull
+    if (isFull) this.#cause = cause
     const fields = { freeBytes: this.space?.freeBytes }
     if (isFull)
       logger.error(
         fields,
-        `${cause}; this broker stores no records and hands over its partitions until it can write again`,
+        `${cause ?? 'the disk is full'}; this broker stores no records and hands over its partitions until ${cause ? 'it can write again' : 'space is freed'}`,
       )
-    else logger.info(fields, 'this broker accepts records again')
+    else logger.info(fields, this.#cause ? 'this broker accepts records again' : 'the disk has room again')
     onChange()
   }
 }
