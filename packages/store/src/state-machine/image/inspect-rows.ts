@@ -1,4 +1,4 @@
-import { inspect, type InspectOptions } from 'node:util'
+import type { InspectOptions } from 'node:util'
 
 interface Inspected extends Iterable<unknown> {
   readonly size: number
@@ -11,7 +11,12 @@ export function showRows({ prototype }: { readonly prototype: Inspected }): void
   Object.defineProperty(prototype, Symbol.for('nodejs.util.inspect.custom'), { value: inspectRows })
 }
 
-function inspectRows(this: Inspected, depth: number | null, options: InspectOptions): string {
+function inspectRows(
+  this: Inspected,
+  depth: number | null,
+  options: InspectOptions,
+  inspect: (value: unknown, options: InspectOptions) => string,
+): string {
   if (depth !== null && depth < 0) return '[Table]'
   try {
     const rows: unknown[] = []
