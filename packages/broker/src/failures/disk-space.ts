@@ -1,4 +1,5 @@
-import { type Clock, errorCode, type Logger, sleep } from '@quorate/base'
+import { type Clock, type Logger, sleep } from '@quorate/base'
+import { isExhaustion } from '../storage/files/disk-errors.ts'
 import type { PartitionStorage, StorageSpace } from '../storage/partition-log.ts'
 
 /** What {@link DiskSpace} works with. */
@@ -37,7 +38,7 @@ export class DiskSpace {
   refused(error: Error): void {
     this.failedWrites++
     this.#refusedMs = this.#options.clock.now()
-    this.#set(true, errorCode(error) === 'LOG_DISK_FULL' ? undefined : error.message)
+    this.#set(true, isExhaustion(error.cause) ? error.message : undefined)
   }
 
   /** Measures until the signal aborts, and then rejects with its reason. */

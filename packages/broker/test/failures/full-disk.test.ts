@@ -58,7 +58,13 @@ t.test('a replica on a full disk leads again when no other can', async (t) => {
 
 t.test('a broker without file descriptors logs that cause, and no full disk', async (t) => {
   const cluster = await RecordCluster.create(t, [11], {}, patient)
-  cluster.faults(11).refusal = new LogError('LOG_DISK_FULL', 'the process lacks file descriptors')
+  const cause = Object.assign(new Error('too many open files'), { code: 'EMFILE' })
+  cluster.faults(11).refusal = new LogError(
+    'LOG_DISK_FULL',
+    'the process lacks file descriptors',
+    {},
+    { cause },
+  )
   t.match(await cluster.append(['a']), { error: 'KAFKA_STORAGE_ERROR' })
   t.match(cluster.logged.join(), 'the process lacks file descriptors; this broker stores no records')
   t.notMatch(cluster.logged.join(), 'the disk is full')
