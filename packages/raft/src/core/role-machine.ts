@@ -22,12 +22,6 @@ const successors: Readonly<Record<RoleName, readonly RoleName[]>> = {
   resigned: ['unattached', 'follower'],
 }
 
-/**
- * Election timeouts for which a node with an empty log waits for all bootstrap voters: one of them may have a log and be slow
- * to start.
- */
-const bootstrapTimeouts = 10
-
 /** The role of a node, and the only place where it changes. */
 export class RoleMachine {
   readonly replica: Replica
@@ -72,8 +66,6 @@ export class RoleMachine {
   begin(voters: VoterHistoryStart): void {
     const { replica } = this
     replica.beginWith(voters)
-    const { waitForAllVoters, electionTimeoutMs } = replica.config
-    if (waitForAllVoters !== true) replica.bootstrapMs = replica.now + bootstrapTimeouts * electionTimeoutMs
     // A restart forgets any lease promise. A node that was never in an epoch has made none.
     if (replica.epoch > 0) extendVotePromise(replica)
     const isAlone = replica.isVoter && replica.voters.length === 1

@@ -90,15 +90,21 @@ export function countVote(
   }
 }
 
+/** Election timeouts for which an empty majority waits for the other voters: one of them may have a log and be slow to start. */
+const bootstrapTimeouts = 10
+
 /**
- * Whether this node would bootstrap a quorum although one may exist. A majority that lost its disks can vote for an empty log,
- * while a voter that has not responded yet holds all the data.
+ * Whether a node with a majority of pre-votes must wait, because a quorum may exist. A majority that lost its disks can vote for an
+ * empty log, while a voter that has not responded yet holds all the data.
+ *
+ * The wait counts only while a majority responds. If it ran out while this node was cut off, the first majority afterwards would
+ * win a race against that voter's response.
  */
-function mayBeginSecondQuorum(replica: Replica, role: Prospective | Candidate): boolean {
-  const hasQuorum = replica.quorumId !== undefined
-  return (
-    role.name === 'prospective' && !hasQuorum && role.unheard.size > 0 && replica.now < replica.bootstrapMs
-  )
+function waitsToBootstrap(replica: Replica, role: Prospective): boolean {
+  if (replica.quorumId !== undefined || role.unheard.size === 0) return false
+  const { waitForAllVoters, electionTimeoutMs } = replica.config
+  replica.bootstrapMs = Math.min(replica.bootstrapMs, replica.now + bootstrapTimeouts * electionTimeoutMs)
+  return waitForAllVoters === true || replica.now < replica.bootstrapMs
 }
 
 /** Evaluates the election; called after every event that can decide it. */
@@ -108,12 +114,15 @@ export function tickElection(replica: Replica, role: Prospective | Candidate): T
   const ownVoteCounts = role.name === 'prospective' || replica.isHardStateDurable
   if (ownVoteCounts && replica.isVoter) role.granted.add(replica.config.id)
   const needed = majority(voters)
-  if (role.granted.size >= needed && !mayBeginSecondQuorum(replica, role)) {
-    return role.name === 'prospective' ? { to: 'candidate' } : { to: 'leader', grantedBy: [...role.granted] }
+  if (role.granted.size >= needed) {
+    if (role.name === 'candidate') return { to: 'leader', grantedBy: [...role.granted] }
+    if (!waitsToBootstrap(replica, role)) return { to: 'candidate' }
   }
   const lost = role.rejected.size > voters.length - needed || replica.now >= role.deadlineMs
   if (!lost) return undefined
   replica.lostElections += 1
+  const isCutOff = role.name === 'prospective' && role.unheard.size > voters.length - needed
+  if (isCutOff) replica.bootstrapMs = Infinity
   if (role.name === 'prospective' && role.lostLeaderId !== undefined) {
     return { to: 'follower', epoch: replica.epoch, leaderId: role.lostLeaderId, inDoubt: true }
   }

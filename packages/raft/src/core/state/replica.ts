@@ -70,7 +70,7 @@ export class Replica {
   pull: SnapshotPull | undefined
   /** This node withholds its vote until then, for a leader's lease. See `read-lease.ts`. */
   promisedUntilMs = -Infinity
-  /** Until then, a quorum is bootstrapped only if all bootstrap voters have responded. */
+  /** Until then, a quorum is bootstrapped only if all bootstrap voters have responded. Infinite while no majority responds. */
   bootstrapMs = Infinity
   /** Time of the current step, in milliseconds on the driver's monotonic clock. */
   now = 0
