@@ -116,6 +116,7 @@ export type Effect =
 /** Codes of a node's warnings; docs/reference/errors/raft.md says what to do about each. */
 export type WarningCode =
   | 'BATCH_EXCEEDS_FRAME'
+  | 'BOOTSTRAP_WITHOUT_VOTER'
   | 'DUPLICATE_NODE_ID'
   | 'DUPLICATE_PROCESS'
   | 'FETCH_WITHOUT_PROGRESS'

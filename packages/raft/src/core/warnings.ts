@@ -101,6 +101,13 @@ export function warnOfQuorum(replica: Replica, peer: NodeId): void {
   warn(replica, 'QUORUM_EXISTS', peer, `${what}: ${remedy}`)
 }
 
+/** This node bootstraps a quorum, although voters that may have a log have not responded. */
+export function warnOfBootstrap(replica: Replica, unheard: readonly NodeId[]): void {
+  const what = `bootstrapping a new, empty quorum without a response from voter ${unheard.join(' or ')}`
+  const remedy = 'if this cluster has had data, stop the empty voters and recover from a voter that has it'
+  warn(replica, 'BOOTSTRAP_WITHOUT_VOTER', unheard[0]!, `${what}: ${remedy}`)
+}
+
 function warn({ outbox }: Replica, code: WarningCode, peer: NodeId, message: string): void {
   outbox.emit({ type: 'warning', code, peer, message })
 }

@@ -3,6 +3,7 @@ import { processWarnings } from '@quorate/base/internal'
 
 /** The warnings of Raft that mean that data is at risk. */
 const raftCodes: ReadonlySet<string> = new Set([
+  'BOOTSTRAP_WITHOUT_VOTER',
   'DUPLICATE_PROCESS',
   'HISTORY_UNREADABLE',
   'UNVERIFIED_TRUNCATION',

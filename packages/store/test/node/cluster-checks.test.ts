@@ -148,7 +148,10 @@ t.test('both sides of a split cluster report it', async (t) => {
   const hasReported = (id: Id): boolean =>
     nodes.warnings.some(({ message }) => message.includes(`split: node ${id}`))
   await until(() => ids.every(hasReported))
-  t.same(codesOf(nodes.warnings), new Set([...whileOneIsAway, 'STORE_CLUSTER_SPLIT']))
+  t.same(
+    codesOf(nodes.warnings),
+    new Set([...whileOneIsAway, 'BOOTSTRAP_WITHOUT_VOTER', 'STORE_CLUSTER_SPLIT']),
+  )
 })
 
 t.test('an observer that has outlived a restore reports the other quorum', async (t) => {

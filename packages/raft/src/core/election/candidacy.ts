@@ -5,6 +5,7 @@ import { envelopeOfLeader } from '../quorum-membership.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Candidate, Prospective, Transition } from '../state/roles.ts'
 import { majority } from '../voters/quorum.ts'
+import { warnOfBootstrap } from '../warnings.ts'
 
 /**
  * Prospective: requests pre-votes in its current epoch.
@@ -116,7 +117,11 @@ export function tickElection(replica: Replica, role: Prospective | Candidate): T
   const needed = majority(voters)
   if (role.granted.size >= needed) {
     if (role.name === 'candidate') return { to: 'leader', grantedBy: [...role.granted] }
-    if (!waitsToBootstrap(replica, role)) return { to: 'candidate' }
+    if (!waitsToBootstrap(replica, role)) {
+      const isEmpty = replica.quorumId === undefined && replica.log.endOffset === 0
+      if (isEmpty && role.unheard.size > 0) warnOfBootstrap(replica, [...role.unheard])
+      return { to: 'candidate' }
+    }
   }
   const lost = role.rejected.size > voters.length - needed || replica.now >= role.deadlineMs
   if (!lost) return undefined
