@@ -99,8 +99,8 @@ export interface StateMachine {
    * states should give equal bytes, so that a transfer can resume from another leader.
    *
    * An exception fails only this snapshot. If Raft abandons one, after a failure or on `close`, it calls the iterator's `return` once no `next` is pending.
-   * If one of the `boundaries` is applied while an iterator is unfinished, the next iterator starts after that one. `apply` waits
-   * for that only with a generator method or `awaitsApply`. With `boundaries`, any other `snapshot` must capture the state before it returns.
+   * If one of the `boundaries` is applied while an iterator is unfinished, both the next `snapshot` and the next `apply` wait
+   * until that snapshot has ended. Nothing waits for an array.
    */
   snapshot?(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>
   /** Called when the latest result of `snapshot` is durable. It is not awaited. An exception is reported as a failure of that snapshot. */

@@ -280,37 +280,3 @@ for (const code of ['RAFT_FAILED', 'RAFT_CLOSED'])
     else await node.close()
     t.has(await results, [{ status: 'fulfilled', value: undefined }, { reason: { code } }])
   })
-
-for (const ending of ['continues', 'closes'])
-  t.test(
-    `a state that the call captures holds back no write, and is read in turn as the node ${ending}`,
-    async (t) => {
-      const texts: string[] = []
-      const steps: string[] = []
-      const read = Promise.withResolvers<void>()
-      async function* piecesOf(state: string) {
-        try {
-          steps.push(`begin ${state}`)
-          await read.promise
-          yield Buffer.from(state)
-        } finally {
-          steps.push(`end ${state}`)
-        }
-      }
-      const methods = {
-        apply: (batches: Batch[]) => void texts.push(...textsOf(batches)),
-        snapshot: () => piecesOf(texts.join('')),
-      }
-      const { clock, open } = oneVoter(t)
-      const node = await open(methods, { boundaries: { isBoundary: () => true, pending: () => undefined } })
-      for (const text of 'abc') {
-        void node.raft.submit(Buffer.from(text))
-        await clock.advance(100)
-      }
-      t.strictSame(texts, ['a', 'b', 'c'])
-      if (ending === 'closes') await node.close()
-      read.resolve()
-      await clock.advance(100)
-      t.strictSame(steps, ['begin a', 'end a', 'begin ab', 'end ab', 'begin abc', 'end abc'])
-    },
-  )

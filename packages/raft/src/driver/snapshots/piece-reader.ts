@@ -17,10 +17,9 @@ export interface ReadAhead {
  * would capture batches that the snapshot's offset does not cover, and a restart would apply them twice.
  */
 export class PieceReader {
-  #iterator!: Iterator<unknown> | AsyncIterator<unknown>
+  readonly #iterator: Iterator<unknown> | AsyncIterator<unknown>
   readonly #isAsync: boolean
   readonly #isArray: boolean
-  readonly #ahead: ReadAhead | undefined
   /** Whether a read has had to wait for a promise. */
   #hasWaited = false
   #first: Promise<Uint8Array | undefined> | undefined
@@ -29,40 +28,26 @@ export class PieceReader {
   #isFinished = false
   #isReleased = false
   #released: Promise<void> | undefined
-  /** Set until the iterator has started, if it waits for its turn. */
-  #starting: Promise<void> | undefined
 
   /**
-   * @param turn - postpones the start of the iterator, for a `snapshot` that captures the state in the call
    * @throws what `snapshot` throws; RAFT_STATE_MACHINE_INVALID if it returns anything but an iterable: `undefined` would count as
    *   an empty state, and the log would be compacted
    */
-  constructor(stateMachine: StateMachine, turn?: Promise<unknown>, ahead?: ReadAhead) {
+  constructor(stateMachine: StateMachine, ahead?: ReadAhead) {
     const pieces: unknown = stateMachine.snapshot?.()
     if (!isPieces(pieces)) {
       // An unhandled rejection of an `async snapshot` would end the process.
       if (isInstance(pieces, Promise)) pieces.catch(() => undefined)
       throw invalid(`an iterable of pieces of bytes, not ${typeOf(pieces)}`)
     }
-    this.#ahead = ahead
     this.#isArray = Array.isArray(pieces)
     this.#isAsync = Symbol.asyncIterator in pieces
-    if (turn === undefined) this.#start(pieces)
-    this.#starting = turn?.then(() => {
-      this.#start(pieces)
-      this.#starting = undefined
-    })
-    // `next` reports it.
-    this.#starting?.catch(() => (this.#isFinished = true))
-  }
-
-  #start(pieces: Iterable<unknown> | AsyncIterable<unknown>): void {
     this.#iterator =
       Symbol.asyncIterator in pieces ? pieces[Symbol.asyncIterator]() : pieces[Symbol.iterator]()
-    this.#first = this.#read(this.#ahead?.bytes)
+    this.#first = this.#read(ahead?.bytes)
     // `next` reports it, which may be called much later.
     const read = this.#first.catch(() => undefined)
-    if (this.#hasWaited && !this.#isArray) this.#ahead?.onPending(read)
+    if (this.#hasWaited && !this.#isArray) ahead?.onPending(read)
   }
 
   /**
@@ -71,7 +56,6 @@ export class PieceReader {
    * @throws what the iterator throws; RAFT_STATE_MACHINE_INVALID for a piece that is not a Uint8Array
    */
   next(): Promise<Uint8Array | undefined> {
-    if (this.#starting !== undefined) return this.#starting.then(() => this.next())
     const first = this.#first
     this.#first = undefined
     return first ?? this.#read()
@@ -79,7 +63,7 @@ export class PieceReader {
 
   /** Whether code of the state machine may still run, for a further piece or in `return`. */
   get isIterating(): boolean {
-    return this.#starting !== undefined || (!this.#isArray && (!this.#isFinished || this.#isReleased))
+    return !this.#isArray && (!this.#isFinished || this.#isReleased)
   }
 
   /** Whether an async iterator has yet to deliver a piece, which may never come. */
@@ -93,8 +77,6 @@ export class PieceReader {
   }
 
   async #release(): Promise<void> {
-    // A generator that never started would not run its `finally`.
-    if (this.#starting !== undefined) await this.#starting.catch(() => undefined)
     this.#isReleased = true
     // Only a generator queues its calls. The failure of an abandoned read does not matter.
     if (this.#reading !== undefined) await this.#reading.catch(() => undefined)

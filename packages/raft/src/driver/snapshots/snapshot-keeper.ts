@@ -9,7 +9,6 @@ import {
 import { overlapsSnapshots } from '@quorate/base/internal'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
-import type { StateMachine } from '../../ports.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import type { SessionTable } from '../sessions/session-table.ts'
 import type { Delivery, Position } from '../state-machine/delivery.ts'
@@ -125,18 +124,12 @@ export class SnapshotKeeper {
 
   /**
    * Takes a snapshot of exactly the applied state. Two iterators may share a buffer or a cursor, so the new one starts after an
-   * unfinished one. A generator method captures nothing until then, so its state stays as it is. Any other must capture it in the call.
+   * unfinished one. It may capture nothing until then, so the state stays as it is.
    */
   makeAtBoundary(): void {
-    const { delivery, options } = this.#options
-    if (this.#blockingPieces === undefined || !mayCaptureLate(options.stateMachine)) return this.#makeAtOnce()
+    if (this.#pieces?.isIterating !== true || this.#isOfStore) return this.#makeAtOnce()
     this.#boundary = Promise.withResolvers()
-    delivery.holdUntil(this.#boundary.promise)
-  }
-
-  /** The pieces that must end before another iterator starts. */
-  get #blockingPieces(): PieceReader | undefined {
-    return this.#pieces?.isIterating === true && !this.#isOfStore ? this.#pieces : undefined
+    this.#options.delivery.holdUntil(this.#boundary.promise)
   }
 
   /** A store's iterators read immutable images, so nothing waits for them. */
@@ -252,10 +245,7 @@ export class SnapshotKeeper {
     const { stateMachine, logger } = this.#options.options
     // Captured before the first await, so that the state matches the position.
     const header = encodePreamble(preambleAt(this.#options, position.offset))
-    const blocking = this.#blockingPieces
-    // After a stop, `earlier` settles before its iterator has returned.
-    const turn = blocking && earlier?.catch(() => blocking.release().catch(() => undefined))
-    const pieces = (this.#pieces = new PieceReader(stateMachine, turn, this.#readAhead))
+    const pieces = (this.#pieces = new PieceReader(stateMachine, this.#readAhead))
     try {
       if (earlier !== undefined) await earlier.catch(() => undefined)
       return await this.#write(position, header, pieces)
@@ -328,12 +318,6 @@ export class SnapshotKeeper {
     if (start === undefined) return
     await options.log.deleteBefore(start.endOffset).catch((error: unknown) => loop.fail(error as Error))
   }
-}
-
-/** The tag survives `bind`. A state machine with `awaitsApply` was never promised that `apply` continues. */
-function mayCaptureLate(stateMachine: StateMachine): boolean {
-  const tag = Object.prototype.toString.call(Reflect.get(stateMachine, 'snapshot'))
-  return tag.endsWith('GeneratorFunction]') || stateMachine.awaitsApply === true
 }
 
 /** A process warning has no fields, so its message must have the cause. */

@@ -37,7 +37,7 @@ export const snapshotBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'driver/snapshots/piece-reader.ts',
-        find: 'this.#first = this.#read(this.#ahead?.bytes)',
+        find: 'this.#first = this.#read(ahead?.bytes)',
         replace: 'this.#first = Promise.resolve(new Uint8Array())',
       },
     ],
