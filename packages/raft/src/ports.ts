@@ -100,7 +100,7 @@ export interface StateMachine {
    *
    * An exception fails only this snapshot. If Raft abandons one, after a failure or on `close`, it calls the iterator's `return` once no `next` is pending.
    * If one of the `boundaries` is applied while an iterator is unfinished, both the next `snapshot` and the next `apply` wait
-   * until that snapshot has ended. Nothing waits for an array.
+   * until that snapshot has ended. Nothing waits for an array. If one chunk takes a minute, Raft warns with SNAPSHOT_FAILED, and keeps waiting.
    */
   snapshot?(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>
   /** Called when the latest result of `snapshot` is durable. It is not awaited. An exception is reported as a failure of that snapshot. */

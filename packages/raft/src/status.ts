@@ -80,7 +80,10 @@ export interface RaftStatus {
   readonly pendingWrite?: number
   /** Present on the leader while a follower needs this batch, which exceeds the frame limit, and cannot receive it in parts. */
   readonly oversizedBatch?: { readonly offset: Offset; readonly bytes: number }
-  /** Why the last snapshot that was due has failed. Present until the node has a newer snapshot; the log grows meanwhile. */
+  /**
+   * Why the last snapshot that was due has failed. Present until the node has a newer snapshot; the log grows meanwhile. Also present
+   * while a snapshot's iterator has not advanced for a minute.
+   */
   readonly snapshotFailure?: string
   /** Voters and observers as the leader sees them; empty elsewhere. */
   readonly replicas: readonly ReplicaStatus[]

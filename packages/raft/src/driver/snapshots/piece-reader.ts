@@ -1,6 +1,7 @@
 import { isInstance } from '@quorate/base'
 import { RaftError } from '../../errors.ts'
 import type { StateMachine } from '../../ports.ts'
+import type { StallWatch } from '../state-machine/stall-watch.ts'
 
 /** Lets a {@link PieceReader} read a small snapshot to its end before the state changes. */
 export interface ReadAhead {
@@ -20,6 +21,7 @@ export class PieceReader {
   readonly #iterator: Iterator<unknown> | AsyncIterator<unknown>
   readonly #isAsync: boolean
   readonly #isArray: boolean
+  readonly #watch: StallWatch | undefined
   /** Whether a read has had to wait for a promise. */
   #hasWaited = false
   #first: Promise<Uint8Array | undefined> | undefined
@@ -30,16 +32,18 @@ export class PieceReader {
   #released: Promise<void> | undefined
 
   /**
+   * @param watch - times each wait for a piece, and for `return`
    * @throws what `snapshot` throws; RAFT_STATE_MACHINE_INVALID if it returns anything but an iterable: `undefined` would count as
    *   an empty state, and the log would be compacted
    */
-  constructor(stateMachine: StateMachine, ahead?: ReadAhead) {
+  constructor(stateMachine: StateMachine, ahead?: ReadAhead, watch?: StallWatch) {
     const pieces: unknown = stateMachine.snapshot?.()
     if (!isPieces(pieces)) {
       // An unhandled rejection of an `async snapshot` would end the process.
       if (isInstance(pieces, Promise)) pieces.catch(() => undefined)
       throw invalid(`an iterable of pieces of bytes, not ${typeOf(pieces)}`)
     }
+    this.#watch = watch
     this.#isArray = Array.isArray(pieces)
     this.#isAsync = Symbol.asyncIterator in pieces
     this.#iterator =
@@ -82,7 +86,7 @@ export class PieceReader {
     if (this.#reading !== undefined) await this.#reading.catch(() => undefined)
     if (this.#isFinished) return
     this.#isFinished = true
-    await this.#iterator.return?.()
+    await this.#awaited(this.#iterator.return?.())
   }
 
   /** Joins pieces until they exceed `aheadBytes`. It awaits only promises, so no other code runs between synchronous pieces. */
@@ -115,11 +119,13 @@ export class PieceReader {
       bytes += piece.byteLength
       if (bytes > aheadBytes) break
     }
+    this.#watch?.end()
     return pieces.length > 1 ? Buffer.concat(pieces) : pieces[0]
   }
 
   #awaited<Value>(value: Value): Promise<Awaited<Value>> {
     this.#hasWaited = true
+    this.#watch?.begin()
     return Promise.resolve(value)
   }
 }

@@ -12,6 +12,7 @@ import type { NodeOptions } from '../../options.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import type { SessionTable } from '../sessions/session-table.ts'
 import type { Delivery, Position } from '../state-machine/delivery.ts'
+import { StallWatch } from '../state-machine/stall-watch.ts'
 import { inBlocks } from './in-blocks.ts'
 import { PieceReader, type ReadAhead } from './piece-reader.ts'
 import { encodePreamble, type SnapshotPreamble } from './preamble.ts'
@@ -25,6 +26,9 @@ const largeSnapshotBytes = 80 * 1024 * 1024
 const minBlockBytes = 65_536
 /** Limits the pause for one write of a snapshot that is behind the log. */
 const maxBlockBytes = 1_048_576
+
+/** Milliseconds that an iterator may take for one piece before the node warns. */
+const stallMs = 60_000
 
 /** Dependencies of a {@link SnapshotKeeper}. */
 export interface SnapshotKeeperOptions {
@@ -56,6 +60,8 @@ export class SnapshotKeeper {
   /** The result of the calls of `make` that wait for an awaited `apply`. */
   #requested: PromiseWithResolvers<SnapshotInfo | undefined> | undefined
   #failure: string | undefined
+  /** One for each snapshot in progress. */
+  readonly #watches = new Set<StallWatch>()
   #cancelTimer: Cancel | undefined
   readonly #stopped = new AbortController()
 
@@ -91,7 +97,19 @@ export class SnapshotKeeper {
 
   /** See `RaftStatus.snapshotFailure`. */
   get failure(): string | undefined {
-    return this.#failure
+    return this.#stall ?? this.#failure
+  }
+
+  get #stall(): string | undefined {
+    if (this.#watches.size === 0 || ![...this.#watches].some(({ isStalled }) => isStalled)) return undefined
+    const effect = this.#boundary === undefined ? '' : ', and `apply` is blocked at a boundary'
+    return `the iterator of a snapshot has not advanced for ${stallMs / 1_000} s, so the log grows${effect}`
+  }
+
+  /** The snapshot is not abandoned, because the next one would have to wait for this iterator anyway. */
+  #warnIfStalled(): void {
+    const message = this.#stall
+    if (message !== undefined) this.#options.options.logger.warn({ code: 'SNAPSHOT_FAILED' }, message)
   }
 
   /** The state was replaced by one that is this many bytes of the log after the last snapshot. */
@@ -130,6 +148,7 @@ export class SnapshotKeeper {
     if (this.#pieces?.isIterating !== true || this.#isOfStore) return this.#makeAtOnce()
     this.#boundary = Promise.withResolvers()
     this.#options.delivery.holdUntil(this.#boundary.promise)
+    this.#warnIfStalled()
   }
 
   /** A store's iterators read immutable images, so nothing waits for them. */
@@ -242,10 +261,12 @@ export class SnapshotKeeper {
     earlier: Promise<unknown> | undefined,
     failEarly: (error: unknown) => void,
   ): Promise<SnapshotInfo> {
-    const { stateMachine, logger } = this.#options.options
+    const { stateMachine, clock, logger } = this.#options.options
     // Captured before the first await, so that the state matches the position.
     const header = encodePreamble(preambleAt(this.#options, position.offset))
-    const pieces = (this.#pieces = new PieceReader(stateMachine, this.#readAhead))
+    const watch = new StallWatch(clock, stallMs, () => this.#warnIfStalled())
+    const pieces = (this.#pieces = new PieceReader(stateMachine, this.#readAhead, watch))
+    this.#watches.add(watch)
     try {
       if (earlier !== undefined) await earlier.catch(() => undefined)
       return await this.#write(position, header, pieces)
@@ -259,6 +280,9 @@ export class SnapshotKeeper {
       // The next snapshot may need what this one holds. `close` does not wait for that.
       await raceSignal(released, this.#stopped.signal).catch(() => undefined)
       throw error
+    } finally {
+      watch.stop()
+      this.#watches.delete(watch)
     }
   }
 
