@@ -76,7 +76,8 @@ export interface StateMachine {
    * resolves: outcomes, reads, `applied`, `leadership`, snapshots and `load` wait for that, while elections and replication
    * continue. A rejection stops the node. `close` does not wait for the promise.
    *
-   * An `apply` that awaits an outcome, a read or a snapshot of its own node deadlocks.
+   * An `apply` that awaits an outcome, a read or a snapshot of its own node deadlocks. The node warns with APPLY_STALLED when
+   * one call has been pending for 10 s.
    *
    * @default false
    */

@@ -51,6 +51,7 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
   const delivery = new Delivery({
     stateMachine: options.stateMachine,
     clock,
+    logger,
     loop,
     storage,
     sessions,

@@ -7,6 +7,7 @@ import {
   type Clock,
   type Epoch,
   isInstance,
+  type Logger,
   nextOffset,
   type Offset,
 } from '@quorate/base'
@@ -20,6 +21,7 @@ import { proposalsIn, withoutHeaders } from '../proposals/proposals-in.ts'
 import type { Sessions } from '../sessions/sessions.ts'
 import type { LogStorage } from '../storage/log-storage.ts'
 import { OffsetWaits } from './offset-waits.ts'
+import { StallWatch } from './stall-watch.ts'
 
 /** The progress of a state machine: it has applied everything before `offset`. */
 export interface Position {
@@ -38,6 +40,9 @@ const sliceMs = 5
 /** After so many, `ready` may never return `undefined` again. A promise that resolves before the event loop turns then ends a pause too. */
 const maxPromisesInARow = 1_000
 
+/** Milliseconds that an awaited `apply` may take before the node warns. */
+const stallMs = 10_000
+
 /** The position of an empty state machine. */
 export const beginning: Position = { offset: 0, epoch: 0, timestampMs: 0 }
 
@@ -45,6 +50,7 @@ export const beginning: Position = { offset: 0, epoch: 0, timestampMs: 0 }
 export interface DeliveryOptions {
   readonly stateMachine: StateMachine
   readonly clock: Clock
+  readonly logger: Logger
   readonly loop: CoreLoop
   readonly storage: LogStorage
   readonly sessions: Sessions
@@ -63,6 +69,7 @@ export interface DeliveryOptions {
 export class Delivery {
   readonly #options: DeliveryOptions
   readonly #awaitsApply: boolean
+  readonly #applyWatch: StallWatch
   #position = beginning
   /** Where an awaited `apply` ends, until it resolves. */
   #pending: Position | undefined
@@ -92,6 +99,11 @@ export class Delivery {
   constructor(options: DeliveryOptions) {
     this.#options = options
     this.#awaitsApply = options.stateMachine.awaitsApply === true
+    this.#applyWatch = new StallWatch(options.clock, stallMs, () => {
+      const offset = this.appliedOffset
+      const message = `\`apply\` has been pending for ${stallMs / 1_000} s at offset ${offset}; the outcomes and reads of this node wait for it`
+      options.logger.warn({ code: 'APPLY_STALLED', offset }, message)
+    })
   }
 
   get position(): Position {
@@ -202,6 +214,7 @@ export class Delivery {
   /** Stops delivering, and rejects pending waits with `error`. */
   stop(error: Error): void {
     this.#isStopped = true
+    this.#applyWatch.stop()
     this.#waits.end(error)
   }
 
@@ -316,7 +329,9 @@ export class Delivery {
   ): Promise<void> {
     this.#pending = end
     const applying: unknown = this.#options.stateMachine.apply(this.#unpack(batches))
+    this.#applyWatch.begin()
     await applying
+    this.#applyWatch.end()
     if (this.#isStopped) return
     this.#pending = undefined
     this.#position = end

@@ -1,4 +1,4 @@
-import type { Batch } from '@quorate/base'
+import { type Batch, silentLogger } from '@quorate/base'
 import t from 'tap'
 import type { CoreLoop } from '../../../src/driver/core-loop.ts'
 import { Outcomes } from '../../../src/driver/proposals/outcomes.ts'
@@ -20,6 +20,7 @@ function world(count: number) {
   const clock = { now: () => nowMs, wallTime: () => 0, setTimer: () => () => undefined }
   const delivery = new Delivery({
     clock,
+    logger: silentLogger,
     stateMachine: {
       apply(batches) {
         applied.push(batches.map(({ baseOffset }) => baseOffset))
