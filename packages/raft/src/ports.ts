@@ -77,7 +77,7 @@ export interface StateMachine {
    * continue. A rejection stops the node. `close` does not wait for the promise.
    *
    * An `apply` that awaits an outcome, a read or a snapshot of its own node deadlocks. The node warns with APPLY_STALLED when
-   * one call has been pending for 10 s.
+   * one call has been pending for 10 s. `electionTimeoutMs` must exceed the longest call, or the leadership keeps moving.
    *
    * @default false
    */
@@ -114,7 +114,8 @@ export interface StateMachine {
   load?(contents: AsyncIterable<Uint8Array>, snapshot: SnapshotId): Promise<void>
   /**
    * For a state machine that keeps its state on disk, so that a start loads no snapshot. It stores `RaftNode.resumePoint()`
-   * atomically with each checkpoint. Raft calls this method at most once, before any other.
+   * atomically with each checkpoint. Raft calls this method at most once, before any other. A state without it must start empty,
+   * because each start applies the log again.
    *
    * If `isUsable` resolves true for the point of its last checkpoint, it restores that checkpoint and returns the point; `apply`
    * continues from there. Otherwise it discards the checkpoint, starts empty and returns `undefined`. A point is unusable if it is
