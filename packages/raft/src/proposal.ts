@@ -1,9 +1,12 @@
 import type { Epoch, Offset } from '@quorate/base'
 
 /**
- * The final outcome of a proposal. `committed`: a majority has stored it, and this node has applied it. `rejected`: it
- * was not and will never be committed, so it is safe to retry. `unknown`: it may be committed now or later, so a retry
- * may duplicate it.
+ * The final outcome of a proposal. `committed`: a majority has stored it, and this node has applied it. `rejected`: this
+ * attempt was not and will never be committed. `unknown`: it may be committed now or later, so a retry outside a session may
+ * duplicate it.
+ *
+ * A rejection does not settle an earlier attempt. After `unknown` in a session, repeat the same payload and sequence until it is
+ * `committed`.
  */
 export type Outcome = Committed | Rejected | OutcomeUnknown
 
@@ -20,8 +23,8 @@ export interface Committed extends ProposalPosition {
 }
 
 /**
- * The proposal was certainly not written. `error` says why: RAFT_OVERWRITTEN (another leader's batch was committed in its
- * place), or what `propose` throws.
+ * This attempt was certainly not committed; an earlier one whose outcome was `unknown` may be. `error` says why: RAFT_OVERWRITTEN
+ * (another leader's batch was committed in its place), or what `propose` throws.
  */
 export interface Rejected {
   readonly status: 'rejected'

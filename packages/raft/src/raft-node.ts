@@ -71,7 +71,7 @@ export interface RaftNode extends AsyncDisposable {
   openSession(options?: { readonly signal?: AbortSignal }): Promise<SessionId>
   /**
    * Proposes `payload` and waits for the outcome. An error that `propose` would throw, or a signal that has already
-   * aborted, is a rejection: nothing was appended. A later abort makes the outcome unknown.
+   * aborted, is a rejection: this call appended nothing. A later abort makes the outcome unknown.
    */
   submit(payload: Uint8Array, options?: SubmitOptions): Promise<Outcome>
   /**
