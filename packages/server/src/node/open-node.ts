@@ -110,7 +110,7 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
         ...listener,
         ...asked({ ...listener, ...(saslMechanisms && { saslMechanisms }) }),
       })),
-      ...pick(options, 'credentials', 'listen', 'logger', 'transport'),
+      ...pick(options, 'credentials', 'listen', 'logger', 'transport', 'waitForPeers'),
       ...measured,
       raft: { ...options.raft, ...measured },
       ...(authorization && { authorization }),

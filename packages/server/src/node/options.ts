@@ -77,6 +77,11 @@ export interface NodeOptions {
    * has lost its disk, must `join`; it becomes a voter once it has caught up. @default 'bootstrap'
    */
   readonly start?: 'bootstrap' | 'join'
+  /**
+   * Makes the first election of a new cluster wait until all `controllers` have responded. Without it, a majority with empty directories
+   * bootstraps after ten election timeouts, even if an absent controller has the metadata. @default false
+   */
+  readonly waitForPeers?: boolean | undefined
   /** Failure domain of a broker. @default none */
   readonly rack?: string | undefined
   /** How nodes reach each other. @default TCP */

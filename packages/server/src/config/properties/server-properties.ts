@@ -123,6 +123,7 @@ function translate(file: Properties): ServerProperties {
   const nodeId = file.integer(idKey)!
   const listeners = readListeners(file, roles)
   const controllers = quorum(file, nodeId, listeners.controller)
+  const waitForPeers = file.boolean('quorate.wait.for.peers')
   const config = validated(file, {
     nodeId,
     roles,
@@ -130,6 +131,7 @@ function translate(file: Properties): ServerProperties {
     dataDirectory: dataDirectory(file, roles),
     listener: nodeListener(file, listeners),
     ...controllers,
+    ...(waitForPeers !== undefined && { waitForPeers }),
     tls: nodeTls(file, listeners),
     rack: file.text('broker.rack'),
     ...authorizerOf(file, listeners),
