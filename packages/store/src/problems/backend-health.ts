@@ -5,7 +5,7 @@ export interface BackendHealth {
   readonly troubles: TroubleSource
   /** False while this node cannot do its part. */
   readonly isReady: () => boolean
-  /** True until this node has applied a record, including the backend's own. @default it has the log when it opens */
+  /** True until a node that began without records has caught up once, even across restarts. @default it has the log when it opens */
   readonly isEmpty?: () => boolean
   /** See `RaftStatus.pendingWrite`. @default the log is not on this node's disk */
   readonly pendingWrite?: () => number | undefined

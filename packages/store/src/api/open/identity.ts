@@ -27,6 +27,8 @@ export interface Layout {
   readonly outline: string
   /** There once the node has been a voter. */
   readonly voted: string
+  /** Says whether a member of a quorum has caught up since its log was empty. */
+  readonly loaded: string
   /** Present from `recoverStore` until the next `openStore`. */
   readonly recovered: string
   readonly log: string
@@ -38,6 +40,7 @@ export function layoutOf(path: string): Layout {
     identity: join(path, 'store.json'),
     outline: join(path, 'outline.json'),
     voted: join(path, 'voted.json'),
+    loaded: join(path, 'loaded.json'),
     recovered: join(path, 'recovered.json'),
     log: join(path, 'log'),
     snapshots: join(path, 'snapshots'),

@@ -9,6 +9,7 @@ import { openLink } from '../../backends/raft/link.ts'
 import { RestoreWatch } from '../../backends/raft/restore-watch.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { openDisk, openMemory } from './disk.ts'
+import { openFirstLoad } from './first-load.ts'
 import { resetsOnRestore, type ValidOptions } from './options.ts'
 import { hasVoted, noteVoting } from './voted.ts'
 import { bothMetrics } from './monitor.ts'
@@ -30,6 +31,10 @@ export async function openMember(
       path === undefined
         ? await openMemory(clusterId, parts)
         : await openDisk({ ...options, path, outline, nodeId: id, joins }, parts)
+    const firstLoad =
+      path === undefined
+        ? { offset: Infinity }
+        : parts.add(await openFirstLoad(path, disk.log.endOffset === 0, { clock, random, logger }))
     const address = peers[disk.id] ?? link.address
     // From then on the log has the addresses, so a node that knows some voters finds the others.
     const voters = Object.entries(peers).map(([voter, quorum]) => ({
@@ -72,6 +77,7 @@ export async function openMember(
         (opened = openRaft({ ...node, stateMachine, retainFrom, shouldLead, boundaries })),
       scrubber,
       lost,
+      firstLoad,
       link: commands,
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),

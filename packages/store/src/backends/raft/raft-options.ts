@@ -18,6 +18,17 @@ export interface CommandLink {
   ): void
 }
 
+/**
+ * Remembers where a node first had everything that was committed. A flag would not do: a restart replays only up to the stored
+ * high watermark, which can be lower.
+ */
+export interface FirstLoad {
+  /** Raft's offset at that time, as of the node's start; `Infinity` if it has never caught up. */
+  readonly offset: Position
+  /** Stores a lower offset for later starts, in the background. @default the node's log does not outlive it */
+  readonly record?: (offset: Position) => void
+}
+
 export type StoreStateMachine = StateMachine &
   Required<Pick<StateMachine, 'snapshot' | 'snapshotMade' | 'load'>>
 
@@ -46,6 +57,8 @@ export interface RaftOrderingOptions {
     | undefined
   /** Resolves with the error that stops the node once its files are gone. @default they are not watched */
   readonly lost?: Promise<Error> | undefined
+  /** @default a node that has applied any record counts as loaded */
+  readonly firstLoad?: FirstLoad
   /** A single node needs none. */
   readonly link?: CommandLink
   /** The initial addresses of this node and the others. @default none */

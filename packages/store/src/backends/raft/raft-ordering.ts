@@ -69,6 +69,8 @@ export class RaftOrdering implements Ordering {
   #hasStopped = false
   #loadedPieces = 0
   #loadedEnd = 0
+  /** Below this offset of Raft, the node has only a part of the store. See `FirstLoad`. */
+  #caughtUpAt: Position
   /** Whether the follower was last told that it leads. */
   #isTold = false
   /** Whether the node has applied the log that it started with, as far as it can without other nodes. */
@@ -82,12 +84,13 @@ export class RaftOrdering implements Ordering {
     this.#options = options
     this.nodeId = options.raft.id
     this.maxFrameBytes = options.link?.maxFrameBytes
+    this.#caughtUpAt = options.firstLoad?.offset ?? 0
     const failed = Promise.withResolvers<Error>()
     this.failed = failed.promise
     reportHealth(this, {
       troubles: () => this.#troubles(),
       isReady: () => this.#isReady,
-      isEmpty: () => this.raft.status().appliedOffset === 0,
+      isEmpty: () => this.raft.status().appliedOffset < Math.max(1, this.#caughtUpAt),
       pendingWrite: () => this.#raft?.status().pendingWrite,
     })
     this.#fail = failed.resolve
@@ -122,6 +125,7 @@ export class RaftOrdering implements Ordering {
       apply: (batches) => apply(follower, batches),
       leadership: (leadership) => {
         const told = this.#told(leadership)
+        if (told.isOwn) this.#caughtUp(this.raft.status().appliedOffset)
         follower.leadership(told)
         if (told.isOwn) resolve()
         this.#isTold = told.isOwn
@@ -217,7 +221,7 @@ export class RaftOrdering implements Ordering {
   }
 
   async confirm(options?: { readonly signal?: AbortSignal }): Promise<void> {
-    await this.raft.read(options)
+    this.#caughtUp(await this.raft.read(options))
   }
 
   async hasQuorum(): Promise<boolean> {
@@ -335,6 +339,12 @@ export class RaftOrdering implements Ordering {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  #caughtUp(offset: Position): void {
+    if (offset >= this.#caughtUpAt) return
+    this.#caughtUpAt = offset
+    this.#options.firstLoad?.record?.(offset)
   }
 
   get #facts(): QuorumFacts {

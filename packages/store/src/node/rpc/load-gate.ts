@@ -7,7 +7,7 @@ import { nodeNotReady } from '../../protocol/not-executed.ts'
  * | --------- | ---------------------------------------------------- | ------------------- | ------------- |
  * | replaying | reads its snapshot and its log                       | is refused          | empty, loaded |
  * | copying   | is the target of a restore or a move                 | is refused          | loaded        |
- * | empty     | has started without records, and has yet to catch up | waits for a barrier | loaded        |
+ * | empty     | began without records, and has never caught up       | waits for a barrier | loaded        |
  * | loaded    | has a state that the store has had, which may be old | is served           | none          |
  */
 type Phase = 'replaying' | 'copying' | 'empty' | 'loaded'
@@ -21,8 +21,8 @@ export interface LoadGateOptions {
 }
 
 /**
- * Keeps other processes from reading a state that a node is still loading, because they would take it for the store's. It needs no
- * leader after a restart, so a survivor without a quorum serves what it has.
+ * Keeps other processes from reading a state that a node is still loading, because they would take it for the store's. A node that
+ * has caught up once needs no leader after a restart, so a survivor without a quorum serves what it has.
  */
 export class LoadGate {
   readonly #options: LoadGateOptions
