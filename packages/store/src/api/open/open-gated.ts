@@ -3,12 +3,13 @@ import { StoreCopy, type StoreCopyOptions } from '../../node/replica/store-copy.
 import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
+import { openMember } from './open-member.ts'
 import { openNode, openOrdering } from './open-node.ts'
 import { parseStoreOptions, type StoreOptions, type ValidOptions } from './options.ts'
 
 /**
- * Opens a node that executes no command until `prepare` has resolved. `prepare` may replace the whole state through `copy`.
- * If it throws, the node is closed.
+ * Opens a node that executes no command, and confirms no barrier of another member, until `prepare` has resolved. `prepare` may
+ * replace the whole state through `copy`. If it throws, the node is closed.
  */
 export async function openGated<D extends Definition>(
   engine: Engine<D>,
@@ -17,12 +18,16 @@ export async function openGated<D extends Definition>(
   prepare: (copy: StoreCopy, node: StoreNode<D>) => Promise<void>,
 ): Promise<StoreNode<D>> {
   const { clock, random } = options
-  const ordering = await openOrdering(options, engine.outline)
+  let isCopying = true
+  const ordering = await (options.kind === 'member'
+    ? openMember(options, engine.outline, () => isCopying)
+    : openOrdering(options, engine.outline))
   const copy = new StoreCopy({ ordering, clock, random, code })
   const node = await openNode(engine, ordering, options, (follower) => copy.follow(follower))
   try {
     await prepare(copy, node)
     node.parts.archiver?.copied()
+    isCopying = false
     copy.finish()
     return node
   } catch (error) {

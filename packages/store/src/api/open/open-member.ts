@@ -1,6 +1,7 @@
 import { closers } from '@quorate/base'
 import { openRaft, type RaftNode, type RaftOptions, type RaftTransport } from '@quorate/raft'
 import type { Ordering } from '../../protocol/ordering.ts'
+import { guardCopy } from '../../backends/raft/copy-guard.ts'
 import { pacedTransport, type PacingOptions } from '../../backends/raft/paced-transport.ts'
 import type { CommandLink } from '../../backends/raft/raft-options.ts'
 import { isObserver, RaftOrdering } from '../../backends/raft/raft-ordering.ts'
@@ -14,10 +15,15 @@ import { resetsOnRestore, type ValidOptions } from './options.ts'
 import { hasVoted, noteVoting } from './voted.ts'
 import { bothMetrics } from './monitor.ts'
 
-/** Opens a member of a quorum. It starts listening, and finds the others once they are running. */
+/**
+ * Opens a member of a quorum. It starts listening, and finds the others once they are running.
+ *
+ * @param isCopying - given for the target of a copy
+ */
 export async function openMember(
   options: ValidOptions & { readonly kind: 'member' },
   outline: Outline,
+  isCopying?: () => boolean,
 ): Promise<Ordering> {
   const { path, id, clusterId, clock, random, logger, raft } = options
   const parts = closers()
@@ -59,6 +65,7 @@ export async function openMember(
       const message = `node ${disk.id} is meant to vote, so it ignores \`onRestore: 'reset'\`: a voter never gives up its directory`
       logger.warn({ code: 'STORE_OPTION_IGNORED', option: 'onRestore' }, message)
     }
+    const guarded = isCopying === undefined ? quorum : guardCopy(quorum, isCopying)
     const node = {
       waitForAllVoters: options.waitForPeers,
       skipsRetainedLog: path !== undefined,
@@ -66,7 +73,7 @@ export async function openMember(
       ...(metrics && { metrics }),
       ...disk,
       voters,
-      transport: restoreWatch?.guard(quorum) ?? quorum,
+      transport: restoreWatch?.guard(guarded) ?? guarded,
       clock,
       random,
       logger,
