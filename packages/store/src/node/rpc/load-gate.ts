@@ -1,3 +1,5 @@
+import type { Clock } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
 
 /**
@@ -12,12 +14,16 @@ import { nodeNotReady } from '../../protocol/not-executed.ts'
  */
 type Phase = 'replaying' | 'copying' | 'empty' | 'loaded'
 
+/** The part of `commandTimeoutMs` for which a read waits. The refusal must reach a client with the same timeout before it gives up. */
+const waitShare = 0.9
+
 /** Dependencies of a {@link LoadGate}. */
 export interface LoadGateOptions {
   /** It must call {@link LoadGate.confirmed} when it succeeds. */
   readonly barrier: () => Promise<unknown>
   /** Whether the log ends in the middle of a restore. */
   readonly isPartlyRestored: () => boolean
+  readonly timing: () => { readonly clock: Clock; readonly commandTimeoutMs: number }
 }
 
 /**
@@ -64,8 +70,11 @@ export class LoadGate {
 
   /** Resolves when the state may be read. @throws NODE_NOT_READY */
   async pass(): Promise<void> {
-    // The refusal below reports a failure.
-    if (this.#phase === 'empty') await this.#options.barrier().catch(() => undefined)
+    if (this.#phase === 'empty') {
+      const { clock, commandTimeoutMs } = this.#options.timing()
+      // The refusal below reports a failure.
+      await within(clock, waitShare * commandTimeoutMs, this.#options.barrier()).catch(() => undefined)
+    }
     this.assertNoCopy()
     if (this.#phase === 'replaying') throw nodeNotReady('the node is still loading the store')
     if (this.#phase === 'empty')
