@@ -1,9 +1,13 @@
 import { check } from '../checks/violation.ts'
+import type { Cluster } from '../cluster/cluster.ts'
 import type { SimulatedNode } from '../cluster/node.ts'
 import type { FaultContext } from './fault-context.ts'
 
 /** For how long the voter that keeps its disk is away. */
 export const absences = ['none', 'short', 'long'] as const
+
+/** A late network connects the nodes long after their start. An interrupted one connects the empty voters briefly before that. */
+const networks = ['healthy', 'late', 'interrupted'] as const
 
 /**
  * All bootstrap voters but one lose their disks together, and restart with their original configuration as a majority of empty
@@ -21,7 +25,11 @@ export async function loseMajority(
   if (voters.length === 1 || withLog.length === 0) return
   const survivor = random.pick(withLog)
   const absence = forcedAbsence ?? random.pick(absences)
-  cluster.traceFault(survivor.id, `the only bootstrap voter that keeps its disk, absence: ${absence}`)
+  const network = absence === 'long' ? 'healthy' : random.pick(networks)
+  cluster.traceFault(
+    survivor.id,
+    `the only bootstrap voter that keeps its disk, absence: ${absence}, network: ${network}`,
+  )
   monitor.endChecks()
   // The bounds below leave no time for slow transfers.
   for (const { id } of cluster.nodes) cluster.network.links?.throttle(id, 1e6)
@@ -34,9 +42,16 @@ export async function loseMajority(
     node.staysDown = false
   }
   if (absence !== 'none') survivor.kill()
+  if (network !== 'healthy') isolate(cluster, network === 'late' ? voters : [survivor])
   for (const node of empty) await node.start()
   const absenceMs = electionTimeoutMs * (absence === 'long' ? random.between(15, 25) : random.between(0, 5))
   time.setTimer(absenceMs, () => void survivor.start())
+  if (network !== 'healthy') {
+    await cluster.run(electionTimeoutMs * random.between(1, 5))
+    isolate(cluster, voters)
+    await cluster.run(electionTimeoutMs * random.between(12, 20))
+    cluster.network.heal()
+  }
 
   const leads = (node: SimulatedNode): boolean => node.isLeader
   const hasSecondQuorum = await cluster.run(40 * electionTimeoutMs, () => empty.some(leads))
@@ -61,6 +76,14 @@ export async function loseMajority(
       () => `node ${node.id} follows node ${leader?.id}`,
     )
   }
+}
+
+function isolate({ network, nodes }: Cluster, isolated: readonly SimulatedNode[]): void {
+  for (const { id } of isolated)
+    for (const other of nodes) {
+      network.block(id, other.id)
+      network.block(other.id, id)
+    }
 }
 
 /** Whether two nodes may belong to one quorum: a node that knows of nothing committed belongs to none. */

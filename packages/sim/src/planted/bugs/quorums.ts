@@ -13,6 +13,22 @@ export const quorumBugs: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'waits for a bootstrap voter from its own start',
+    edits: [
+      {
+        file: 'core/role-machine.ts',
+        find: 'replica.beginWith(voters)',
+        replace:
+          'replica.beginWith(voters)\n    replica.bootstrapMs = replica.now + 10 * replica.config.electionTimeoutMs',
+      },
+      { file: 'core/election/candidacy.ts', find: 'if (isCutOff)', replace: 'if (false)' },
+    ],
+  },
+  {
+    name: 'waits for a bootstrap voter while it is cut off',
+    edits: [{ file: 'core/election/candidacy.ts', find: 'if (isCutOff)', replace: 'if (false)' }],
+  },
+  {
     name: 'starts an election with an empty log although it met a quorum',
     edits: [
       {
