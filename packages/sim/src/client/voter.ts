@@ -46,11 +46,15 @@ export class Voter {
   readonly id: NodeId
   /** Once its process has opened the store. */
   store: Store<Journal> | undefined
+  /** A low limit makes its next process catch up in many steps. */
+  fetchMaxBytes: number | undefined
   readonly #site: Site
   readonly #membership: Membership
   readonly #directoryId: string
   readonly #storage = createMemoryStorage()
   readonly #snapshots = createMemorySnapshotDirectory()
+  /** What `loaded.json` holds on a real disk. */
+  #caughtUpAt = Infinity
   #clock: NodeClock | undefined
   #log: MemoryLog | undefined
 
@@ -180,6 +184,7 @@ export class Voter {
       clusterId: cluster,
       voters: ids.map((voter) => ({ id: voter, endpoints: { quorum: `${voter}` } })),
       joins: founders === undefined,
+      ...(this.fetchMaxBytes !== undefined && { fetchMaxBytes: this.fetchMaxBytes }),
       log,
       snapshots: await openMemorySnapshots({ directory: this.#snapshots }),
       transport: {
@@ -204,6 +209,10 @@ export class Voter {
           shouldLead,
           boundaries,
         })
+      },
+      firstLoad: {
+        offset: this.#caughtUpAt,
+        record: (offset) => void clock.setTimer(random.between(0.1, 3), () => (this.#caughtUpAt = offset)),
       },
       link,
       peers,
