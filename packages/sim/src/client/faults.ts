@@ -1,5 +1,6 @@
 import { backupStore, moveStore, restoreStore } from '@quorate/store'
 import { journal } from './definition.ts'
+import { restartEarly } from './early-restart.ts'
 import type { Outcomes } from './outcomes.ts'
 import type { Quorum } from './quorum.ts'
 import type { Site } from './site.ts'
@@ -142,6 +143,7 @@ export const clientFaults: readonly ((stage: Stage) => Promise<void>)[] = [
   restart,
   restart,
   replaceDisk,
+  restartEarly,
   isolate,
   replaceVoter,
   loseResponses,

@@ -91,6 +91,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly loading: LoadGate = new LoadGate({
     barrier: () => this.barrier(),
     isPartlyRestored: () => this.#replica.isPartlyRestored,
+    timing: () => this.#given,
   })
   readonly #consumers: Consumers
   readonly #tracer: Tracer

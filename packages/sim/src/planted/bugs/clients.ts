@@ -11,6 +11,11 @@ export const clientBugs: readonly PlantedBug[] = [
     find: 'if (!loading.isOpen) {',
     replace: 'if (false) {',
   }),
+  bug('reads from a new node that has restarted early', {
+    file: 'backends/raft/raft-ordering.ts',
+    find: 'Math.max(1, this.#caughtUpAt)',
+    replace: '1',
+  }),
   bug('stays with an isolated node', {
     file: 'features/changes/client/watch-opening.ts',
     find: 'if (candidates.length === 0) return',

@@ -16,7 +16,7 @@ import { type BackupDestination, resolved, writeDestination } from './backup-io.
 export interface BackupOptions {
   /**
    * Takes this node's image as it is, without contacting the leader. It works without a quorum, and may lack recent writes.
-   * A node that has applied no record refuses with STORE_NODE_EMPTY.
+   * A node that began empty and has never caught up refuses with STORE_NODE_EMPTY.
    * @default false
    */
   readonly allowStale?: boolean
@@ -73,9 +73,9 @@ export async function* backupOf<D extends Definition>(
   return yield* encodeBackup(taken.header, taken.snapshot, taken.history)
 }
 
-/** @throws STORE_NODE_EMPTY: a copy of a node that waits for its quorum would pass for an empty store */
-export function assertNotEmpty<D extends Definition>({ offset, parts: { ordering } }: StoreNode<D>): void {
-  if (offset > 0 || healthOf(ordering)?.isEmpty?.() !== true) return
-  const message = `node ${ordering.nodeId} has applied no record of the store; use a node that has the data`
+/** @throws STORE_NODE_EMPTY: a copy of a node that has never caught up would pass for the whole store */
+export function assertNotEmpty<D extends Definition>({ parts: { ordering } }: StoreNode<D>): void {
+  if (healthOf(ordering)?.isEmpty?.() !== true) return
+  const message = `node ${ordering.nodeId} has not loaded the store yet; use a node that has the data`
   throw new StoreError('STORE_NODE_EMPTY', message, { nodeId: ordering.nodeId })
 }
