@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises'
 import { sleep, systemClock } from '@quorate/base'
 import t, { type Test } from 'tap'
-import { backupStore, exportStore } from '../../src/index.ts'
+import { backupStore, exportStore, openStopped, recoverStore } from '../../src/index.ts'
 import { diskSite } from '../support/disk-site.ts'
 
 const voters = [1, 2, 3]
@@ -54,4 +54,16 @@ t.test('an observer in memory gives no backup until it has caught up', async (t)
   network.heal()
   await sleep(systemClock, 8_000)
   await t.resolves(backupStore(node, `${root}/backup`, stale))
+})
+
+t.test('the offline tools warn of a directory that has never caught up', async (t) => {
+  const { root, node } = await partlyLoaded(t, 'bootstrap')
+  await node.close()
+  const warnings = t.capture(process, 'emitWarning')
+  await (await openStopped({}, { path: `${root}/3` })).close()
+  await recoverStore({ path: `${root}/3`, reason: 'a test', acceptDataLoss: true })
+  t.match(warnings.args(), [
+    [/only a part/, empty],
+    [/only a part/, empty],
+  ])
 })

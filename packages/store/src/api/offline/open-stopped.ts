@@ -5,6 +5,7 @@ import { openLog, openSnapshots } from '@quorate/log'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { type Engine, engineOf } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
+import { warnIfPartlyLoaded } from '../open/first-load.ts'
 import { layoutOf, maxSnapshotBytes } from '../open/identity.ts'
 import { StoppedFiles, type StoppedStore } from './stopped-store.ts'
 
@@ -39,6 +40,7 @@ export async function openStoppedFiles<D extends Definition>(
       places.snapshots === undefined
         ? undefined
         : parts.add(await openSnapshots({ directory: places.snapshots, maxSnapshotBytes }))
+    if ((log?.endOffset ?? 0) > 0) await warnIfPartlyLoaded(path)
     return new StoppedFiles({ engine, log, snapshots, release: () => parts.closeAll() })
   } catch (error) {
     await parts.closeAll()

@@ -3,6 +3,7 @@ import { closers } from '@quorate/base'
 import { openLog, openSnapshots } from '@quorate/log'
 import { RaftError, recoverAsSingleVoter, type Recovery } from '@quorate/raft'
 import { StoreError } from '../../errors.ts'
+import { warnIfPartlyLoaded } from '../open/first-load.ts'
 import { layoutOf, maxSnapshotBytes, readIdentity } from '../open/identity.ts'
 import { hasRecoveryMarker, setRecoveryMarker } from '../open/recovery-marker.ts'
 import { withStoreRemedy } from '../open/lost-log.ts'
@@ -22,7 +23,7 @@ export interface RecoverOptions {
  * nodes on empty directories with `start: 'join'`. Their old directories must never be used again.
  *
  * The next `openStore` moves the offset ahead as `restoreStore` does, so fencing tokens keep rising. `history()` restarts there; a
- * permanent history keeps every event that the node has.
+ * permanent history keeps every event that the node has. A node that has never caught up causes the process warning STORE_NODE_EMPTY.
  *
  * @returns what was changed, once it is on disk
  * @throws STORE_DIRECTORY_INVALID, RAFT_RECOVERY_REFUSED (the log is empty, or the node is already the only voter), what
@@ -40,6 +41,7 @@ export async function recoverStore(options: RecoverOptions): Promise<Recovery> {
   try {
     const log = parts.add(await openLog({ path: layout.log }).catch(withStoreRemedy(path)))
     const snapshots = parts.add(await openSnapshots({ directory: layout.snapshots, maxSnapshotBytes }))
+    if (log.endOffset > 0) await warnIfPartlyLoaded(path)
     const voter = { id: identity.nodeId, directoryId: identity.directoryId }
     const wasMarked = await hasRecoveryMarker(path)
     // First, so that no crash leaves a recovered log without it.

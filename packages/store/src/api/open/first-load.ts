@@ -1,6 +1,7 @@
-import type { Logger } from '@quorate/base'
+import { type Logger, systemClock } from '@quorate/base'
 import { z } from 'zod'
 import type { FirstLoad } from '../../backends/raft/raft-options.ts'
+import { defaultLogger } from '../../problems/default-logger.ts'
 import { Retry, type RetryPolicy, type RetryPorts } from '../../problems/retry.ts'
 import type { Position } from '../../protocol/ordering.ts'
 import { readJson, writeJson } from './durable-file.ts'
@@ -48,6 +49,14 @@ export async function openFirstLoad(
       return written
     },
   }
+}
+
+/** Warns if the stopped node in `path` may never have caught up. Its log may still be all that is left, so nothing refuses it. */
+export async function warnIfPartlyLoaded(path: string): Promise<void> {
+  const logger = defaultLogger(systemClock)
+  if ((await readOffset(layoutOf(path).loaded, logger)) < Infinity) return
+  const message = `the node in ${path} has not recorded that it ever caught up, so it may have only a part of the store; prefer another node's directory`
+  logger.warn({ code: 'STORE_NODE_EMPTY' }, message)
 }
 
 async function readOffset(file: string, logger: Logger): Promise<Position> {
