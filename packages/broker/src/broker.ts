@@ -167,6 +167,7 @@ class ClusterBroker implements Broker {
       this.#partitions,
       ...(this.#records ? [this.#records.publisher] : []),
       ...options.publishers,
+      ...(this.#confirmed ? [this.#confirmed] : []),
     ]
     const applier = deltaApplierReader({ brokerId: id, clock, publishers })
     // A reader that calls the controller comes late, so that the others do not wait for it.

@@ -44,13 +44,10 @@ export interface EndPoint {
   readonly securityProtocol?: number
 }
 
-/** The definition of a store or another channel. */
-type DefinitionOf<Channel> = Channel extends ControllerChannel<infer D> ? D : Controller
-
-/** Options of `openBroker`. The store's definition may have an application's parts beside the controller's. */
+/** Options of `openBroker`. `D` is the store's definition, which may have an application's parts beside the controller's. */
 export interface BrokerOptions<
   Channel extends Omit<ControllerChannel, 'follow'> = Store<Controller>,
-  D extends Controller = DefinitionOf<Channel>,
+  D extends Controller = Controller,
 > {
   /** The cluster's metadata: usually the store of a controller or of an observer. The caller closes it, after the broker. */
   readonly store: Channel
@@ -190,10 +187,12 @@ export function parseBrokerOptions(options: Pick<BrokerOptions, 'logger'>): Pars
 }
 
 /** A broker would retry for ever on a store that lacks a part of the controller. */
-function checkDefinition({ image, execute, attempt }: Partial<ControllerChannel>): void {
-  // A channel of the user's may have no image before its first change.
-  if (image !== undefined) checkImage('openBroker', image)
-  if (execute?.registerBroker === undefined || attempt?.heartbeat === undefined)
+function checkDefinition(store: ControllerChannel): void {
+  // Only a store has a definition. Another channel need not have an image before its first change.
+  if (typeof (store as Partial<Store<Controller>>).onBehalfOf !== 'function') return
+  checkImage('openBroker', store.image)
+  const { execute, attempt } = store
+  if ([execute.registerBroker, attempt.heartbeat].some((command) => command === undefined))
     throw new TypeError(
       "openBroker: the store lacks the controller's commands; define it as { ...controller, myTable }",
     )

@@ -8,7 +8,12 @@ import {
 } from '@quorate/controller'
 import type { ChangeReader } from '@quorate/store'
 import t from 'tap'
-import { type ControllerChannel, memoryPartitionStorage, openBroker } from '../src/index.ts'
+import {
+  type BrokerOptions,
+  type ControllerChannel,
+  memoryPartitionStorage,
+  openBroker,
+} from '../src/index.ts'
 import { batchOf, ok, textsOf } from './support/record-cluster.ts'
 
 /** A controller for one broker, without a store, a log or a network. */
@@ -104,4 +109,17 @@ t.test('a broker runs against a hand-written controller', async (t) => {
   t.match(await replicas.append({ ...id, batch: batchOf(['b']), acks: 1 }), {
     error: 'UNKNOWN_TOPIC_OR_PARTITION',
   })
+})
+
+t.test('a channel needs no image before its first change', async (t) => {
+  const open = <Channel extends ControllerChannel>(options: BrokerOptions<Channel>) => openBroker(options)
+  const store = new SingleBrokerController()
+  const { image } = store
+  store.image = null as never
+  store.changes = async function* () {
+    yield { image: (store.image = image) }
+  }
+  const endPoints = [{ name: 'PLAINTEXT', host: 'localhost', port: 9092 }]
+  await using broker = await open({ store, id: 1, endPoints, logDirs: ['directory-1'] })
+  await t.resolves(broker.ready())
 })

@@ -59,7 +59,11 @@ t.test(
     const seen: string[] = []
     const narrow: DeltaPublisher = { name: 'narrow', publish: () => undefined }
     const reader: ChangeReader<typeof search> = { name: 'reader', read: ({ rows }) => void [...rows.aliases] }
-    const options: BrokerOptions<Store<typeof search>> = { ...identity, store, readers: [reader] }
+    const options: BrokerOptions<Store<typeof search>, typeof search> = {
+      ...identity,
+      store,
+      readers: [reader],
+    }
     await using broker = await openBroker({
       ...options,
       publishers: [

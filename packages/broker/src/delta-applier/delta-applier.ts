@@ -43,7 +43,7 @@ export interface DeltaApplier<D extends Controller = Controller> {
    *   unchanged in each case
    */
   applyDelta(
-    delta: BrokerDeltaRows & { readonly fromOffset: number; readonly image: Image<D> },
+    delta: BrokerDeltaRows & { readonly fromOffset: number },
     options?: { readonly signal?: AbortSignal },
   ): Promise<boolean>
   /**
@@ -53,7 +53,7 @@ export interface DeltaApplier<D extends Controller = Controller> {
    * @returns false for an image that is not newer than the current one, which is ignored
    * @throws BROKER_PUBLISH_FAILED; the signal's reason. `offset` is unchanged in both cases
    */
-  applyImage(image: Image<D>, options?: { readonly signal?: AbortSignal }): Promise<boolean>
+  applyImage(image: ControllerImage & Image<D>, options?: { readonly signal?: AbortSignal }): Promise<boolean>
 }
 
 /**

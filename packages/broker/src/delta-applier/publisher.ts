@@ -1,4 +1,4 @@
-import type { Controller } from '@quorate/controller'
+import type { Controller, ControllerImage } from '@quorate/controller'
 import type { Image } from '@quorate/store'
 import type { LocalPartition } from './local-partitions.ts'
 
@@ -26,7 +26,7 @@ export interface ConfigChange {
 export interface LocalChanges<D extends Controller = Controller> {
   /** The number of records folded into `image`. */
   readonly offset: number
-  readonly image: Image<D>
+  readonly image: ControllerImage & Image<D>
   /** The changes start from an empty image: discard any local state that `image` does not list. */
   readonly reset: boolean
   /** Partitions that were deleted or moved to other brokers, as they were before. After a failed call, the publisher may not have them. */

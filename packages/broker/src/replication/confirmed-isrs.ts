@@ -1,7 +1,9 @@
+import { limitRepeats, type Logger } from '@quorate/base'
 import type { Controller, ControllerImage } from '@quorate/controller'
 import type { Change, ChangeReader } from '@quorate/store'
 import { inTurns } from '../delta-applier/in-turns.ts'
 import { type Partition, partitionKey, type PartitionName } from '../delta-applier/local-partitions.ts'
+import type { DeltaPublisher, LocalChanges } from '../delta-applier/publisher.ts'
 import type { BrokerErrorCode } from '../errors.ts'
 import type { IsrProposer } from './in-sync-sets.ts'
 import { CatchUpCheck, type CatchUpPorts } from './is-caught-up.ts'
@@ -30,14 +32,24 @@ interface Round {
  * that no longer holds leads to a proposal of the unchanged ISR, for which the controller raises the epoch. That also fences an
  * earlier proposal whose outcome is unknown.
  */
-export class ConfirmedIsrs implements ChangeReader<Controller>, IsrProposer {
+export class ConfirmedIsrs implements ChangeReader<Controller>, DeltaPublisher, IsrProposer {
   readonly name = 'ISR candidates of the broker'
   readonly #options: ConfirmedIsrsOptions
   readonly #rounds = new Map<string, Round>()
+  readonly #logger: Logger
   #image: ControllerImage | undefined
+  #published: ControllerImage | undefined
 
   constructor(options: ConfirmedIsrsOptions) {
     this.#options = options
+    this.#logger = limitRepeats(options.logger, options.clock)
+  }
+
+  /** As the last publisher, it learns that the application has seen an unclean election. Only then may the leader report its recovery. */
+  publish({ image, leaders, isrChanges }: LocalChanges): void {
+    this.#published = image
+    for (const partition of [...leaders, ...isrChanges])
+      if (partition.leaderRecoveryState !== 0) this.#options.onProposal(partition)
   }
 
   async read(
@@ -62,7 +74,9 @@ export class ConfirmedIsrs implements ChangeReader<Controller>, IsrProposer {
   proposal({ topicId, partitionId }: PartitionName): IsrProposal | undefined {
     const round = this.#rounds.get(partitionKey(topicId, partitionId))
     if (round?.isDue !== true) return undefined
-    const { replicas, isr, leaderEpoch, partitionEpoch } = round.partition
+    const { replicas, isr, leaderEpoch, partitionEpoch, leaderRecoveryState } = round.partition
+    const isUnpublished = this.#published?.partitions.get([topicId, partitionId])?.leaderEpoch !== leaderEpoch
+    if (leaderRecoveryState !== 0 && isUnpublished) return undefined
     const newIsr = replicas.flatMap((brokerId) => {
       const check = round.checks.get(brokerId)
       const confirmed = check?.isConfirmed === true ? check.candidate : undefined
@@ -75,12 +89,13 @@ export class ConfirmedIsrs implements ChangeReader<Controller>, IsrProposer {
   /** The image that explains the rejection cancels the follower's check, and the retry then leaves the follower out. */
   rejected(): void {}
 
-  ignored({ topicId, partitionId }: IsrProposal): void {
+  ignored({ topicId, partitionId }: IsrProposal): boolean {
     const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
-    this.#options.logger.warn(
+    this.#logger.warn(
       { code, topicId, partitionId },
       'the controller did not raise a partition epoch, so the application keeps waiting for a replica outside the ISR; isCaughtUp needs controllers of release 0.10 or later',
     )
+    return true
   }
 
   /** Aborts the pending calls, and does not wait for them. */

@@ -13,8 +13,8 @@ export interface IsrProposer {
   proposal(partition: PartitionName): IsrProposal | undefined
   /** The controller rejected it and changed nothing. */
   rejected(proposal: IsrProposal): void
-  /** The controller accepted it, and did not raise the partition epoch. */
-  ignored?(proposal: IsrProposal): void
+  /** The controller accepted it, and did not raise the partition epoch. @returns whether to retry */
+  ignored?(proposal: IsrProposal): boolean
 }
 
 /** Options of {@link InSyncSets}. */
@@ -161,7 +161,8 @@ export class InSyncSets implements ChangeReader<Controller> {
   #mustRetry(proposal: IsrProposal, results: ReadonlyMap<string, PartitionAnswer>): boolean {
     const { topicId, partitionId, newIsr } = proposal
     const { error: refusal, partitionEpoch } = results.get(partitionKey(topicId, partitionId)) ?? {}
-    if (partitionEpoch === proposal.partitionEpoch) this.#options.proposer?.ignored?.(proposal)
+    if (partitionEpoch === proposal.partitionEpoch)
+      return this.#options.proposer?.ignored?.(proposal) ?? false
     if (refusal === undefined) return false
     if (refusal === 'INELIGIBLE_REPLICA') this.#options.proposer?.rejected(proposal)
     const retry = !settledByMetadata.has(refusal)

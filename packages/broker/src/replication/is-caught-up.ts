@@ -82,7 +82,8 @@ export class CatchUpCheck {
 
   #failed(err: unknown): void {
     const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
-    const message = `isCaughtUp failed, so a replica stays out of the ISR: ${errorMessage(err)}`
+    const { brokerId, topicName, partitionId } = this.candidate
+    const message = `isCaughtUp failed, so broker ${brokerId} stays out of the ISR of ${topicName}-${partitionId}: ${errorMessage(err)}`
     // Failures 1, 2, 4 and so on, because a lasting failure repeats every second for each replica.
     if (Number.isInteger(Math.log2(++this.#failures)))
       this.#ports.logger.warn({ code, ...this.candidate, failures: this.#failures, err }, message)

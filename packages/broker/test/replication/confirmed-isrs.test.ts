@@ -1,7 +1,12 @@
 import { once } from 'node:events'
 import { silentLogger } from '@quorate/base'
 import t, { type Test } from 'tap'
-import { type ControllerChannel, type IsrCandidate, memoryPartitionStorage } from '../../src/index.ts'
+import {
+  type ControllerChannel,
+  type IsrCandidate,
+  type LocalChanges,
+  memoryPartitionStorage,
+} from '../../src/index.ts'
 import type { LocalCluster } from '../support/local-cluster.ts'
 import { openCluster } from '../support/open-cluster.ts'
 
@@ -194,7 +199,7 @@ t.test('a closing broker aborts a pending call, and asks no more', async (t) => 
   )
 })
 
-t.test('a controller that does not raise the epoch is reported', async (t) => {
+t.test('a controller that does not raise the epoch is reported, and asked again', async (t) => {
   const { cluster, calls, warnings, wait } = await openMove(t, ({ seen }) => {
     const registerBroker: typeof seen.execute.registerBroker = (input) =>
       seen.execute.registerBroker({
@@ -207,7 +212,32 @@ t.test('a controller that does not raise the epoch is reported', async (t) => {
   calls[0]!.resolve(true)
   await wait(1)
   t.match(warnings, [/needs controllers of release 0.10/])
+  t.equal(warnings.length, 1)
+  t.ok(cluster.calls.filter(({ name }) => name === 'alterPartition').length > 1)
 })
+
+t.test(
+  'a leader reports its recovery only after its publishers have seen the unclean election',
+  async (t) => {
+    const { cluster, clock, ready } = await openCluster(t)
+    const states: number[] = []
+    const publish = ({ leaders: [led] }: LocalChanges) => {
+      if (led !== undefined && states.push(led.leaderRecoveryState) === 1) throw new Error('busy')
+    }
+    await cluster.join(2)
+    await cluster.create('orders', [2])
+    await ready({ isCaughtUp: () => false, publishers: [{ name: 'server', publish }] })
+    const { execute } = cluster.store
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, replicas: [2, 1] }] }]
+    await clock.settle(execute.alterPartitionReassignments({ topics }))
+    await cluster.beat(2, { wantFence: true })
+    await clock.settle(
+      execute.electLeaders({ election: 'unclean', topicPartitions: [{ topic: 'orders', partitions: [0] }] }),
+    )
+    await clock.advance(1_000)
+    t.same([states, cluster.partition('orders').leaderRecoveryState], [[1, 1], 0])
+  },
+)
 
 t.test('without a logger, a failed call is a process warning', async (t) => {
   const { cluster, ready } = await openCluster(t)

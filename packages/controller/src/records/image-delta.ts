@@ -9,13 +9,13 @@ export type ControllerImage = Image<Controller>
  * `{ key, before, after }` for its changed rows, and can be iterated any number of times. A row that was created and
  * deleted between the two images does not appear.
  */
-export interface ImageDelta<Newer extends ControllerImage = ControllerImage> extends RowChanges<Controller> {
+export interface ImageDelta extends RowChanges<Controller> {
   /** The number of records in the older image. */
   readonly fromOffset: number
   /** The number of records in `image`. */
   readonly offset: number
   /** The newer image. */
-  readonly image: Newer
+  readonly image: ControllerImage
 }
 
 let compiled: StateMachine<Controller> | undefined
@@ -45,16 +45,13 @@ export function imageOffset(image: ControllerImage): number {
  *
  * @throws TypeError if an argument is not a controller's image
  */
-export function deltaBetween<Newer extends ControllerImage = ControllerImage>(
-  older: ControllerImage,
-  image: Newer,
-): ImageDelta<Newer> {
+export function deltaBetween(older: ControllerImage, image: ControllerImage): ImageDelta {
   const machine = controllerMachine()
   const delta: Record<string, unknown> = { fromOffset: imageOffset(older), offset: imageOffset(image), image }
   for (const name of tableNames) {
     delta[name] = { [Symbol.iterator]: () => machine.changes(older, image)[name][Symbol.iterator]() }
   }
-  return delta as unknown as ImageDelta<Newer>
+  return delta as unknown as ImageDelta
 }
 
 const tableNames = Object.entries(controller)
