@@ -4,7 +4,8 @@ import { metadata, peers } from './metadata.ts'
 
 const id = Number(process.argv[2])
 await using store = await openStore(metadata, { path: `data-${id}`, id, peers, waitForPeers: true })
-await store.execute.beginCluster({ clusterId: 'documents' })
+// The first call names the cluster, and the controller refuses the later ones.
+await store.attempt.beginCluster({ clusterId: crypto.randomUUID() })
 console.log(`controller ${id} runs`)
 const failed = store.failed.then((error) => Promise.reject(error))
 await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT'), failed])

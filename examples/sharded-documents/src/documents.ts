@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto'
 import { Level } from 'level'
 import { z } from 'zod'
 
@@ -19,11 +18,11 @@ export class Documents implements AsyncDisposable {
     this.#documents = this.#database.sublevel<string, Document>('documents', { valueEncoding: 'json' })
   }
 
-  /** It lives with the data, so the controller can tell a new disk from a restart. */
-  async directoryId(): Promise<string> {
-    const id = (await this.#database.get('directory id')) ?? randomUUID()
-    await this.#database.put('directory id', id, { sync: true })
-    return id
+  /** Returns the value that this disk has under `name`. An empty disk stores `first`. */
+  async pinned(name: string, first: string): Promise<string> {
+    const stored = await this.#database.get(name)
+    if (stored === undefined) await this.#database.put(name, first, { sync: true })
+    return stored ?? first
   }
 
   get(shard: string, id: string): Promise<Document | undefined> {

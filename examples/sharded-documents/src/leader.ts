@@ -32,7 +32,9 @@ export class Leader {
 
   update(partition: LocalPartition): void {
     // A higher partition epoch settles every promise: the replica is now electable, or must be confirmed again.
-    if (partition.partitionEpoch > this.#partition.partitionEpoch) this.#copies.clear()
+    if (partition.partitionEpoch > this.#partition.partitionEpoch)
+      for (const [brokerId, { state }] of this.#copies)
+        if (state === 'promised') this.#copies.delete(brokerId)
     this.#partition = partition
   }
 

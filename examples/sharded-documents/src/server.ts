@@ -21,7 +21,8 @@ await using broker = await openBroker({
   id,
   sessionTimeoutMs,
   endPoints: [{ name: 'HTTP', host: '127.0.0.1', port }],
-  logDirs: [await documents.directoryId()],
+  // The id lives with the data, so the controller can tell a new disk from a restart.
+  logDirs: [await documents.pinned('directory id', crypto.randomUUID())],
   publishers: [shards],
   isCaughtUp: (candidate) => shards.led.get(shardOf(candidate))?.isCaughtUp(candidate) ?? false,
 })

@@ -19,7 +19,19 @@ export class Shards implements DeltaPublisher<Metadata> {
     this.#documents = documents
   }
 
-  async publish({ reset, deletes, leaders, followers, isrChanges }: LocalChanges<Metadata>): Promise<void> {
+  async publish({
+    image,
+    reset,
+    deletes,
+    leaders,
+    followers,
+    isrChanges,
+  }: LocalChanges<Metadata>): Promise<void> {
+    // Other or older metadata would have this server delete shards that exist nowhere else.
+    const origin = `${image.clusterId}@${this.#store.restoredAt}`
+    if ((await this.#documents.pinned('origin', origin)) !== origin)
+      throw new Error('this disk belongs to another cluster, or the metadata has been restored')
+
     for (const shard of [...deletes, ...followers].map(shardOf)) this.#leave(shard)
     for (const partition of followers) this.followed.set(shardOf(partition), partition.leaderEpoch)
     for (const partition of leaders) {

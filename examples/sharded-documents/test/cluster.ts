@@ -24,7 +24,7 @@ export async function openCluster(t: Test, execArgv: string[] = []) {
   /** Resolves when a process prints `text` after this call. */
   const printed = (text: string, from = lines.length) =>
     eventually(text, () => lines.slice(from).some((line) => line.includes(text)), { maxPauseMs: 5 })
-  const start = async (id: number) => {
+  const start = async (id: number, expected = `${id} runs`) => {
     const name = id < 10 ? 'controller' : 'server'
     if (id > 10) addresses.set(id, await freeAddress())
     const port = addresses.get(id)?.split(':')[1] ?? ''
@@ -32,7 +32,7 @@ export async function openCluster(t: Test, execArgv: string[] = []) {
     children.set(id, child)
     for (const input of [child.stdout, child.stderr])
       createInterface(input).on('line', (line) => lines.push(line))
-    await printed(`${name} ${id} runs`)
+    await printed(` ${expected}`)
   }
   const stop = async (id: number, signal: NodeJS.Signals = 'SIGKILL') => {
     const child = children.get(id)!
@@ -45,7 +45,7 @@ export async function openCluster(t: Test, execArgv: string[] = []) {
     if (!t.passing()) console.error(lines.slice(-40).join('\n'))
     await Promise.all([...children.keys()].map((id) => stop(id)))
   })
-  await Promise.all([1, 2, 3, 11, 12, 13].map(start))
+  await Promise.all([1, 2, 3, 11, 12, 13].map((id) => start(id)))
   const peers = Object.fromEntries(controllers.map((address, index) => [index + 1, address]))
   const store = await openStore(metadata, { peers, logger: silentLogger })
   t.teardown(() => store.close())

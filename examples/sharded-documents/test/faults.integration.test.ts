@@ -91,12 +91,21 @@ for (let round = 1; round <= rounds; round++)
     },
   )
 
-t.test('without isCaughtUp, a move loses documents', { timeout }, async (t) => {
-  const cluster = await openCluster(t, ['--import', join(import.meta.dirname, 'without-is-caught-up.ts')])
-  for (let id = 0; id < 40; id++) await cluster.write(`first-${id}`)
-  t.same(await cluster.lost(), [])
-  const target = cluster.servers().find((id) => !cluster.shards()[0]!.replicas.includes(id))
-  await cluster.admin('move', 'books', '0', String(target))
-  await cluster.healed()
-  t.not((await cluster.lost()).length, 0)
-})
+t.test(
+  'without isCaughtUp, a move loses documents; a server refuses a new cluster',
+  { timeout },
+  async (t) => {
+    const cluster = await openCluster(t, ['--import', join(import.meta.dirname, 'without-is-caught-up.ts')])
+    for (let id = 0; id < 40; id++) await cluster.write(`first-${id}`)
+    t.same(await cluster.lost(), [])
+    const target = cluster.servers().find((id) => !cluster.shards()[0]!.replicas.includes(id))
+    await cluster.admin('move', 'books', '0', String(target))
+    await cluster.healed()
+    t.not((await cluster.lost()).length, 0)
+
+    await cluster.store.close()
+    for (const id of [11, 12, 13, 1, 2, 3]) await cluster.stop(id)
+    await Promise.all([1, 2, 3].map((id) => cluster.wipe(id).then(() => cluster.start(id))))
+    await t.resolves(cluster.start(11, 'this disk belongs to another cluster'))
+  },
+)
