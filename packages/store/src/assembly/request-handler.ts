@@ -60,9 +60,9 @@ export class RequestHandler {
     // A denial ends an iteration for good, so it must not come from rules that are partly loaded.
     if (refusal !== undefined && !loading.isOpen) return onceLoaded()
     if (refusal?.kind === 'not-leader') throw nodeNotReady('the node cannot authorize the request yet')
-    if (refusal !== undefined) return refusal
-    if (builtIn?.runsOn === 'any') return builtIn.serve(request, asker, room)
-    return readLocally(engine, state(), askedBy(request, asker), this.#readPorts)
+    if (builtIn?.runsOn === 'any') return refusal ?? builtIn.serve(request, asker, room)
+    const reply = refusal ?? readLocally(engine, state(), askedBy(request, asker), this.#readPorts)
+    return reply.kind === 'failed' ? { ...reply, offset: state().offset } : reply
   }
 
   /** Handles a command that was addressed to this node as the leader. */

@@ -64,6 +64,8 @@ export interface Failure {
   readonly message: string
   /** What the command threw. It is not sent to other processes. */
   readonly cause?: unknown
+  /** The offset of the state on which a read has failed. The read may succeed on a newer one. */
+  readonly offset?: number
 }
 
 /** The milliseconds that the leader has spent on a command. */

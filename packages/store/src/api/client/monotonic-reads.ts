@@ -55,8 +55,7 @@ export class MonotonicReads {
   }
 }
 
-/** A failure has none. @throws RangeError if the node cannot authorize the read yet */
+/** A failure from release 0.9 or earlier has none. @throws RangeError if the node cannot authorize the read yet */
 function offsetOf(response: Uint8Array): number | undefined {
-  const reply = decodeRead(response)
-  return reply.kind === 'answered' ? reply.offset : undefined
+  return decodeRead(response).offset
 }

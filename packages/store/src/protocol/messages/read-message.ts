@@ -18,12 +18,16 @@ export async function answerRead(
 ): Promise<Uint8Array> {
   const [request] = decodeRequests(bytes.subarray(1))
   if (request === undefined) throw new RangeError('the read request contains no command')
-  return encodeReplies([await answer(request)])
+  const reply = await answer(request)
+  if (reply.kind !== 'failed' || reply.offset === undefined) return encodeReplies([reply])
+  // A failure has no field for an offset, and earlier releases ignore a second reply.
+  return encodeReplies([reply, { kind: 'answered', answer: new Uint8Array(), offset: reply.offset }])
 }
 
 /** @throws RangeError */
 export function decodeRead(bytes: Uint8Array): Extract<Reply, { readonly kind: 'answered' | 'failed' }> {
-  const [reply] = decodeReplies(bytes)
+  const [reply, state] = decodeReplies(bytes)
+  if (reply?.kind === 'failed' && state?.kind === 'answered') return { ...reply, offset: state.offset }
   if (reply?.kind === 'answered' || reply?.kind === 'failed') return reply
   throw new RangeError('the read response contains no result')
 }
