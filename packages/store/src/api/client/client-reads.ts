@@ -1,5 +1,5 @@
 import type { Address } from '@quorate/transport'
-import type { Caller } from '../../client/calls/caller.ts'
+import { type Caller, explained } from '../../client/calls/caller.ts'
 import type { Ask } from '../../client/events/remote-pages.ts'
 import { Transfer, type TransferOptions } from '../../client/events/transfer.ts'
 import { StoreError } from '../../errors.ts'
@@ -28,13 +28,26 @@ export function clientReads(
   const steady = new SteadyNode(nodes.places, nodes.askPlace, nodes.lost.preferredTo)
   const surveys = new Transfer({ ...pacing, ask: steady.read })
   const peer = new SteadyNode(peers, nodes.ask)
-  const nodeAt = (address?: Address): SteadyNode<Address> =>
-    address === undefined ? peer.beside(steady) : new SteadyNode([address], nodes.ask)
+  // Falling back to a learned voter would hide a dead node from a probe.
+  const ofOneNode =
+    <Result>(call: string, ask: (node: SteadyNode<Address>) => Promise<Result>) =>
+    async (address?: Address): Promise<Result> => {
+      if (address !== undefined) return ask(new SteadyNode([address], nodes.ask))
+      try {
+        return await ask(peer.beside(steady))
+      } catch (error) {
+        const voter = nodes.store.voters.find((each) => !peers.includes(each))
+        const isUnreachable = error instanceof StoreError && error.code === 'STORE_UNREACHABLE'
+        if (!isUnreachable || voter === undefined) throw error
+        const text = `${call}() asks only \`peers\`; to ask another voter, call ${call}('${voter}')`
+        throw explained(error, { text, cause: error.cause as Error | undefined })
+      }
+    }
   return {
     reader: readerOn((message) => nodes.reads.read(steady, message)),
     survey: remoteSurvey(readerOn(surveys.once).call),
-    view: async (address) => decodeView(await nodeAt(address).ask(encodeViewQuestion())),
-    status: (address) => statusOf(nodeAt(address)),
+    view: ofOneNode('view', async (node) => decodeView(await node.ask(encodeViewQuestion()))),
+    status: ofOneNode('status', statusOf),
   }
 }
 
