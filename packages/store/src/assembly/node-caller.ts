@@ -41,10 +41,19 @@ export function nodeCaller(
     },
     send: (leaderId, request, recipient) => {
       if (leaderId === ordering.nodeId) return answer(request, recipient)
-      const resume = (): Promise<Reply> => replyOf((later) => forward(leaderId, request, later))
+      let sent: Promise<Reply> | undefined
+      const resume = (): Promise<Reply> => (sent = replyOf((later) => forward(leaderId, request, later)))
       const held = beforeSending(request)?.then(resume) ?? migrations.hold(request.command, resume)
       if (held === undefined) forward(leaderId, request, recipient)
-      else passOn(held, recipient)
+      else
+        passOn(
+          held.then((reply) => sent ?? unsent(reply)),
+          recipient,
+        )
     },
   })
+}
+
+function unsent(reply: Reply): Reply {
+  return reply.kind === 'failed' ? { ...reply, isUnsent: true } : reply
 }

@@ -1,6 +1,14 @@
 import { limitRepeats } from '@quorate/base'
 import { askedBy, type Asker } from '../protocol/asker.ts'
-import { type CommandRequest, passOn, type Recipient, type Reply, replyOf } from '../protocol/reply.ts'
+import {
+  type CommandRequest,
+  isDenial,
+  notLeader,
+  passOn,
+  type Recipient,
+  type Reply,
+  replyOf,
+} from '../protocol/reply.ts'
 import { unwrapped } from '../protocol/system-requests.ts'
 import type { State } from '../state-machine/image/state.ts'
 import { type BuiltInParts, type BuiltInRequest, builtInRequests } from './built-in-requests.ts'
@@ -65,7 +73,10 @@ export class RequestHandler {
     return reply.kind === 'failed' ? { ...reply, offset: state().offset } : reply
   }
 
-  /** Handles a command that was addressed to this node as the leader. */
+  /**
+   * Handles a command that was addressed to this node as the leader. A caller takes any failure other than a denial for the outcome of its
+   * earlier attempts too (see `settles`), so none may be sent without a look for those.
+   */
   answer(given: CommandRequest, asker: Asker | undefined, recipient: Recipient): void {
     const { engine, replica, history, migrations, meter, loading } = this.#options
     // A loading node never leads, and its state may still lack the caller's rights.
@@ -84,22 +95,47 @@ export class RequestHandler {
       return recipient.resolve({ ...known, offset })
     if (known.kind === 'acknowledged') return recipient.resolve({ kind: 'not-leader' })
     if (builtIn?.serve !== undefined) return passOn(builtIn.serve(request), recipient)
-    const resume = (): Promise<Reply> => replyOf((later) => this.answer(given, asker, later))
+    let resumed: Promise<Reply> | undefined
+    const resume = (): Promise<Reply> => (resumed = replyOf((later) => this.answer(given, asker, later)))
     const held =
       history.hold(request, resume) ??
       this.#defaults.hold(request.command, resume) ??
       migrations.hold(request.command, resume)
-    if (held !== undefined) return passOn(held, recipient)
+    if (held !== undefined)
+      return passOn(
+        held.then((reply) => resumed ?? this.#forAllAttempts(request, reply)),
+        recipient,
+      )
     const asked = askedBy(request, asker)
     const screened = builtIn?.screen?.(asked)
-    if (screened !== undefined) return recipient.resolve(screened)
+    if (screened !== undefined) return passOn(this.#forAllAttempts(request, screened), recipient)
     term.executor.answer(asked, meter?.executes(recipient) ?? recipient)
   }
 
-  /** The command itself may have ended its caller's right, or made `commandNeeds` throw. The caller may no longer see its result. */
-  #unlessCommitted({ command, session, sequence }: CommandRequest, refusal: Reply): Reply {
-    const { sessions } = this.#options.replica
-    if (refusal.kind !== 'failed' || sessions.recall(session, sequence).kind !== 'answered') return refusal
+  /** Another attempt may be pending, may have committed while this one waited, or may still arrive. */
+  async #forAllAttempts(request: CommandRequest, reply: Reply): Promise<Reply> {
+    const term = this.#options.term()
+    if (reply.kind === 'not-leader' || term?.number !== request.term) return notLeader
+    if (reply.kind === 'outcome-unknown') return reply
+    return replyOf((recipient) => term.executor.answerWith(reply, request, recipient))
+  }
+
+  /**
+   * The command itself may have ended its caller's right, or made `commandNeeds` throw. The caller may no longer see its result. The
+   * leader does not retain this reply, because a caller without any right could then fill its memory.
+   */
+  #unlessCommitted(request: CommandRequest, refusal: Reply): Reply {
+    if (refusal.kind !== 'failed') return refusal
+    const { command, session, sequence } = request
+    const { sessions, folded } = this.#options.replica
+    const known = sessions.recall(session, sequence)
+    const term = this.#options.term()
+    if (known.kind !== 'answered') {
+      if (isDenial(refusal)) return refusal
+      if (term?.number !== request.term) return notLeader
+      if (known.kind === 'session-expired') return { ...known, offset: folded.state.offset }
+      if (!term.executor.hasAdmitted(request)) return refusal
+    }
     const message = `${command}: its repetition was denied (${refusal.message}); it may have been executed`
     return { kind: 'failed', code: 'STORE_OUTCOME_UNKNOWN', message }
   }

@@ -66,6 +66,8 @@ export interface Failure {
   readonly cause?: unknown
   /** The offset of the state on which a read has failed. The read may succeed on a newer one. */
   readonly offset?: number
+  /** The caller's own node has refused to forward the attempt. */
+  readonly isUnsent?: true
 }
 
 /** The milliseconds that the leader has spent on a command. */

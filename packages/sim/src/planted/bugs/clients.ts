@@ -44,9 +44,9 @@ export const clientBugs: readonly PlantedBug[] = [
   bug(
     'is denied a command that has committed',
     {
-      file: 'protocol/reply.ts',
-      find: "return reply.kind === 'failed' && reply.code === 'STORE_NOT_AUTHORIZED'",
-      replace: 'return false',
+      file: 'client/calls/doubt.ts',
+      find: 'ofAnyNode.has(code)',
+      replace: 'false',
     },
     {
       file: 'assembly/request-handler.ts',

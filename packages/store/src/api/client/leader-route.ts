@@ -54,6 +54,7 @@ export class LeaderRoute {
       send: (...attempt) => this.#send(...attempt),
       resends: this.#resends,
       explain: () => this.#explanation,
+      storeChanges: () => nodes.store.changes,
       pausedUntilMs: () => nodes.surveyEndMs,
     })
   }

@@ -20,6 +20,8 @@ export class OwnStore {
   voters: readonly Address[] = []
   /** How often the client has moved, other than after a restore, which the nodes report to each reader themselves. */
   moves = 0
+  /** The same, including restores. */
+  changes = 0
   readonly #options: OwnStoreOptions
   #restoredAt = 0
   #survey: Promise<ReadonlyMap<Address, Located>> | undefined
@@ -46,6 +48,7 @@ export class OwnStore {
     if (hasMoved === true || this.#remains(responses, mayBeRestored))
       return logger.warn(fields, `the node at ${address} belongs to another store, so the client avoids it`)
     if (!mayBeRestored) this.moves += 1
+    this.changes += 1
     this.id = storeId
     this.voters = []
     this.#restoredAt = restoredAt ?? 0

@@ -30,6 +30,26 @@ export interface LeaderRequestOptions {
  * @throws STORE_MEMBERS_REFUSED, STORE_NOT_AUTHORIZED, STORE_NO_LEADER, STORE_OUTCOME_UNKNOWN, or the signal's reason
  */
 export async function requestFromLeader(
+  options: LeaderRequestOptions,
+  request: MembersRequest,
+): Promise<unknown> {
+  let isInDoubt = false
+  const ask = async (): Promise<MembersReply> => {
+    const reply = await options.ask(request)
+    isInDoubt ||= request.do !== 'list' && 'isUnknown' in reply && reply.isUnknown
+    return reply
+  }
+  try {
+    return await repeatUntilDue({ ...options, ask }, request)
+  } catch (cause) {
+    // These requests have no session, so only a success settles an attempt that is in doubt.
+    if (!isInDoubt || !(cause instanceof StoreError) || cause.code === 'STORE_OUTCOME_UNKNOWN') throw cause
+    const message = `${cause.message}; an earlier attempt may have changed the voters`
+    throw new StoreError('STORE_OUTCOME_UNKNOWN', message, {}, { cause })
+  }
+}
+
+async function repeatUntilDue(
   { clock, timeoutMs, signal, ask }: LeaderRequestOptions,
   request: MembersRequest,
 ): Promise<unknown> {
@@ -86,7 +106,7 @@ export async function exchange(
     return decodeMembersReply(await send(encodeMembersRequest(request)))
   } catch (error) {
     assertAuthorized(error)
-    return mayRepeat(request) || wasNotExecuted(error)
+    return request.do === 'list' || wasNotExecuted(error)
       ? { elsewhere: true }
       : { refused: (error as Error).message, isUnknown: true }
   }

@@ -4,7 +4,6 @@ import {
   type Answer,
   type CommandRequest,
   errorOf,
-  isDenial,
   type LeaderTimes,
   type Recipient,
   type Reply,
@@ -12,6 +11,7 @@ import {
 } from '../../protocol/reply.ts'
 import type { SessionName } from '../../protocol/batch-codec.ts'
 import { assertNotRejected } from '../../protocol/history/rejection.ts'
+import { notDoneIn, type Sender, settles } from './doubt.ts'
 import type { Resends } from './resends.ts'
 import { SentCall } from './sent-call.ts'
 import { InFlight } from './in-flight.ts'
@@ -41,6 +41,8 @@ export interface CallerOptions {
   readonly resends?: Resends
   /** The end of the newest pause, in which `send` holds calls back. The timeout of an earlier call begins again there, once. */
   readonly pausedUntilMs?: () => number
+  /** How often a client has noticed that it uses another store. @default the caller is a node, and stays in its store */
+  readonly storeChanges?: () => number
   /** Sends a command to the leader. */
   readonly send: (leaderId: number, request: CommandRequest, recipient: Recipient) => void
 }
@@ -188,6 +190,8 @@ export class Caller {
     const holdMs = this.#holdMs(call)
     if (holdMs > 0) return this.#sendLater(call, holdMs)
     const request = new SessionRequest(term, this.#acknowledged(call), call, this.#leadership?.isOwn)
+    if (call.doubts === 0) call.storeChanges = this.#options.storeChanges?.()
+    call.highestTerm = call.doubts === 0 ? term : Math.max(call.highestTerm, term)
     call.doubts += 1
     if (call.term !== term) call.firstOfTerm = attempt
     call.term = term
@@ -203,21 +207,24 @@ export class Caller {
       if (isCurrent) this.#sendLater(call)
       return
     }
-    const isRefused = reply.kind === 'failed' && reply.code === 'STORE_INPUT_TOO_LARGE'
-    const isDenied = isDenial(reply)
-    if (isRefused || isDenied || reply.kind === 'not-leader') call.doubts -= 1
+    const notDone = notDoneIn(reply)
+    if (notDone !== undefined || reply.kind === 'not-leader') call.doubts -= 1
     // A leader gives every attempt of its term the same result. On a slow link, each is overtaken by the next.
     const isResult = reply.kind === 'answered' && number >= call.firstOfTerm && call.answered === undefined
     if (call.isOver || !(isCurrent || isResult)) return
     call.wasUnsent = false
-    if (isRefused && call.doubts > 0)
-      return this.#settle(call).reject(unknown(call, 'its input is too large to be sent again'))
-    if (isDenied && call.doubts > 0)
-      return this.#settle(call).reject(unknown(call, `its repetition was denied (${reply.message})`))
+    if (notDone !== undefined && call.doubts > 0 && !settles(notDone, this.#senderFor(call)))
+      return this.#settle(call).reject(unknown(call, `its repetition was denied (${notDone.message})`))
     const wasUncertain = call.doubts > 1
     const showsLoss = this.#options.resends?.answered(call, number)
     this.#take(call, reply, wasUncertain)
     if (showsLoss === true) this.resendOverdue(call.sentMs)
+  }
+
+  #senderFor({ storeChanges, term, highestTerm }: SentCall): Sender {
+    const changes = this.#options.storeChanges?.()
+    const store = changes === undefined ? 'same' : changes === storeChanges ? 'presumed' : 'other'
+    return { store, hasEarlierTerm: term !== highestTerm }
   }
 
   /** An attempt that is still in flight at the deadline would turn a certain failure into an unknown outcome. */

@@ -3,7 +3,6 @@ import { inputTooLarge, payloadBytes } from '../../protocol/frame-limit.ts'
 import {
   type CommandRequest,
   failure,
-  isDenial,
   passOn,
   type Recipient,
   type Reply,
@@ -19,6 +18,7 @@ import {
   withOptionsInInput,
 } from '../../protocol/messages/command-messages.ts'
 import { afterExecution, wasNotExecuted } from '../../protocol/not-executed.ts'
+import { notDoneIn, settles } from './doubt.ts'
 
 interface PendingCommand {
   readonly request: CommandRequest
@@ -67,13 +67,15 @@ export class Forwarder {
 
   /**
    * Asks again for `request`, which is in flight on the leader. If the leader no longer knows it, it may have been committed
-   * before that node resigned or crashed. A denial says nothing about it either.
+   * before that node resigned or crashed.
    */
   async #forwardAgain(leaderId: number, request: CommandRequest): Promise<Reply> {
     const reply = await replyOf((recipient) => this.forward(leaderId, request, recipient)).catch(
       afterExecution,
     )
-    return reply.kind === 'not-leader' || isDenial(reply) ? { kind: 'outcome-unknown' } : reply
+    const notDone = notDoneIn(reply)
+    const isInDoubt = notDone !== undefined && !settles(notDone, { store: 'same', hasEarlierTerm: false })
+    return reply.kind === 'not-leader' || isInDoubt ? { kind: 'outcome-unknown' } : reply
   }
 
   #send(): void {

@@ -30,6 +30,9 @@ export class SentCall implements Asked, Ending {
   firstOfTerm = 0
   /** The attempts that may have been executed, including those in flight. */
   doubts = 0
+  /** The highest term since the first of those, and `CallerOptions.storeChanges` when that one was sent. */
+  highestTerm = 0
+  storeChanges: number | undefined
   /** The last attempt that ended did not reach the leader. */
   wasUnsent = false
   /** It has its result, and waits until this node has folded its writes. */

@@ -98,6 +98,17 @@ export class CommandExecutor {
     if (waiting !== undefined) this.#execute(waiting)
   }
 
+  /** Gives `reply` to this attempt and to all later ones, unless an earlier one was admitted and has its own. */
+  answerWith(reply: Reply, request: CommandRequest, recipient: Pick<Recipient, 'resolve'>): void {
+    const waiting = this.#pending.admitOnce(request, recipient, this.#newest.offset)
+    if (waiting !== undefined) this.#pending.reply(waiting, reply)
+  }
+
+  /** Whether an attempt of `request` is pending, or has had its reply. */
+  hasAdmitted(request: CommandRequest): boolean {
+    return this.#pending.has(request)
+  }
+
   /** Executes a command without deduplication. */
   run(request: PendingCommand['request']): Promise<Reply> {
     const waiting = new PendingCommand(request)

@@ -43,6 +43,11 @@ export class PendingCommands {
     return this.admit(waiting) ? waiting : undefined
   }
 
+  /** Whether this term has admitted an attempt of `request`. */
+  has({ session, sequence }: CommandRequest): boolean {
+    return this.#replies.recall(session, sequence).kind === 'answered'
+  }
+
   /** @returns whether the command may run. Otherwise it has its reply */
   admit(waiting: PendingCommand): boolean {
     const { maxPendingCommands } = this.#options.limits

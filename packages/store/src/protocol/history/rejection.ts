@@ -37,12 +37,17 @@ const dropped = encodeRejection(resultPurged())
 
 /** What a purge keeps of the answer to a command. Results and the details of refusals have no tags, and may be personal data. */
 export function purgedAnswer(answer: Uint8Array): Uint8Array {
-  return answer.length === 0 || answer[0] === marker ? answer : (outcomeOf(answer) ?? dropped)
+  return answer.length === 0 || isRejection(answer) ? answer : (outcomeOf(answer) ?? dropped)
+}
+
+/** Whether {@link encodeRejection} wrote `answer`. */
+export function isRejection(answer: Uint8Array): boolean {
+  return answer[0] === marker
 }
 
 /** @throws the error in `answer`, if {@link encodeRejection} wrote it */
 export function assertNotRejected(answer: Uint8Array): void {
-  if (answer[0] === marker) throw rejectionIn(answer)
+  if (isRejection(answer)) throw rejectionIn(answer)
 }
 
 /** The error in an `answer` that {@link encodeRejection} wrote. */
@@ -53,7 +58,7 @@ export function rejectionIn(answer: Uint8Array): StoreError {
 
 /** Whether `answer` is an error of the node that sent it, which another node may not have. */
 export function isNodeFailure(answer: Uint8Array): boolean {
-  return answer[0] === marker && nodeFailures.has(decode(answer).code)
+  return isRejection(answer) && nodeFailures.has(decode(answer).code)
 }
 
 function decode(answer: Uint8Array): z.output<typeof schema> {
