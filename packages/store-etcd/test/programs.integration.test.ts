@@ -23,6 +23,6 @@ else {
     }),
   )
   // The programs of the store's own tests, as they are.
-  for (const program of ['bank', 'flags', 'many-keys.slow', 'orders', 'registry', 'scopes'])
+  for (const program of ['bank', 'flags', 'many-keys.slow', 'moved', 'orders', 'registry', 'scopes'])
     await import(`../../store/test/programs/${program}.test.ts`)
 }

@@ -23,6 +23,15 @@ else {
   places.splice(0, Infinity, place)
   archivesThroughFailover(place)
   // The programs of the store's own tests, as they are.
-  for (const program of ['bank', 'events.slow', 'flags', 'many-keys.slow', 'orders', 'registry', 'scopes'])
+  for (const program of [
+    'bank',
+    'events.slow',
+    'flags',
+    'many-keys.slow',
+    'moved',
+    'orders',
+    'registry',
+    'scopes',
+  ])
     await import(`../../store/test/programs/${program}.test.ts`)
 }

@@ -14,7 +14,7 @@ export interface MoveSource extends HistorySource {
   readonly parts: HistorySource['parts'] & { readonly clock: Clock }
   readonly historyStart: number | undefined
   readonly offset: number
-  barrier(): Promise<unknown>
+  confirm(): Promise<unknown>
 }
 
 /** Copies a running store and then ends it. See `moveStore`. */
@@ -63,7 +63,7 @@ export class Mover {
   async #copyAll(copy: StoreCopy, hasRemains: boolean): Promise<void> {
     const source = this.#source
     // A node that lags may not know of the history yet.
-    await source.barrier()
+    await source.confirm()
     await awaitRequestedHistory(source, 'the moved store')
     if (source.replicated().history !== undefined) await source.eventHistory.untilOn()
     const start = source.historyStart
@@ -96,7 +96,7 @@ export class Mover {
     } catch (error) {
       // An earlier copy ended the store and then failed.
       if (errorCode(error) !== 'STORE_MOVED') throw error
-      await this.#source.barrier()
+      await this.#source.confirm()
     }
   }
 }

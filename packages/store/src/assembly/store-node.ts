@@ -8,7 +8,8 @@ import { nodeCaller } from './node-caller.ts'
 import { type NodeCommands, nodeCommands } from './node-commands.ts'
 import type { Change, ChangesOptions } from '../node/watch/change.ts'
 import type { Replicated } from '../node/replica/snapshot.ts'
-import { noBatch } from '../protocol/batch-codec.ts'
+import { finalBatch, noBatch } from '../protocol/batch-codec.ts'
+import { moved } from '../protocol/reply.ts'
 import { RequestHandler } from './request-handler.ts'
 import { followLog } from './follow-log.ts'
 import { Mover } from './mover.ts'
@@ -30,7 +31,7 @@ import type { EventsOptions, SubscribeOptions } from '../client/events/event-str
 import type { Projection, RunningProjection } from '../features/projections/projection.ts'
 import { Projections } from '../features/projections/projections.ts'
 import type { State } from '../state-machine/image/state.ts'
-import type { StoreError } from '../errors.ts'
+import { StoreError } from '../errors.ts'
 import { membersFixed, restoreIncomplete } from '../client/calls/node-errors.ts'
 import { followerOf } from './node-follower.ts'
 import { NodeLifetime } from '../node/node-lifetime.ts'
@@ -89,7 +90,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly survey: ConsumerSurvey
   readonly projections: Projections
   readonly loading: LoadGate = new LoadGate({
-    barrier: () => this.barrier(),
+    barrier: () => this.confirm(),
     isPartlyRestored: () => this.#replica.isPartlyRestored,
     timing: () => this.#given,
   })
@@ -178,7 +179,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     })
     const committed = (): Folded => this.#replica.folded
     this.#schema = new SchemaGuard(options, committed)
-    this.#migrations = new MigrationRunner(options, committed, () => this.barrier())
+    this.#migrations = new MigrationRunner(options, committed, () => this.confirm())
     this.#caller = nodeCaller(options, {
       meter,
       tracer,
@@ -194,7 +195,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       replica: this.#replica,
       tables: this.#tables,
       caller: this.#caller,
-      barrier: (signal?: AbortSignal) => this.barrier(signal && { signal }),
+      barrier: (signal?: AbortSignal) => this.confirm(signal && { signal }),
       ended: () => this.#lifetime.ended,
     }
     const history = new EventHistory({ ...shared, milestones: this.#published.milestones })
@@ -233,6 +234,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       onCheck: () => this.#published.expire(),
     })
     options.problems.watch(() => [
+      this.hasMoved && { code: moved.code, message: moved.message },
       this.#caller.trouble,
       this.#auditor.trouble,
       this.#term?.executor.memory.trouble,
@@ -309,7 +311,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     if (follow !== undefined) return
     // A member of a quorum may still be catching up. It is checked when it becomes the leader.
     if (ordering.members === undefined) this.assertComplete()
-    await this.#schema.opened(() => this.barrier())
+    await this.#schema.opened(() => this.confirm())
     const { engine, logger } = this.#given
     warnOfAddedChanges(this.#replica.folded.memberSchemas.get(recordedSchemaId), engine.outline, logger)
   }
@@ -369,6 +371,11 @@ export class StoreNode<D extends Definition> implements Store<D> {
     return this.#replica.sessions.restoredAt
   }
 
+  /** Whether `moveStore` has ended this store. */
+  get hasMoved(): boolean {
+    return this.#replica.folded.last.id === finalBatch
+  }
+
   get historyStart(): number | undefined {
     return this.eventHistory.isOn ? this.#replica.history?.start : undefined
   }
@@ -422,7 +429,14 @@ export class StoreNode<D extends Definition> implements Store<D> {
     return this.projections.start(projection)
   }
 
-  async barrier({ signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
+  async barrier(options?: { readonly signal?: AbortSignal }): Promise<number> {
+    const offset = await this.confirm(options)
+    if (this.hasMoved) throw new StoreError(moved.code, moved.message)
+    return offset
+  }
+
+  /** Waits until this node has applied all of its own log. Unlike `barrier`, it also succeeds on the source of a move. */
+  async confirm({ signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
     const { ordering, clock, commandTimeoutMs: timeoutMs } = this.#given
     await confirmed(ordering, { clock, timeoutMs, signal, assertOpen: () => this.#lifetime.assertOpen() })
     this.loading.confirmed()

@@ -102,7 +102,8 @@ export interface Store<D extends Definition> extends EventStreams<D>, Consuming<
    * call. It writes nothing.
    *
    * @returns the offset of the image
-   * @throws STORE_NO_LEADER after `commandTimeoutMs`; STORE_CLOSED, STORE_FAILED, or the signal's reason
+   * @throws STORE_NO_LEADER after `commandTimeoutMs`; STORE_MOVED on the source of `moveStore`, whose image then has every write
+   *   before the move; STORE_CLOSED, STORE_FAILED, or the signal's reason
    */
   barrier(options?: { readonly signal?: AbortSignal }): Promise<number>
 

@@ -23,7 +23,7 @@ export interface SourceNode<D extends Definition> {
   readonly eventHistory: EventHistory
   readonly commands: Pick<Caller, 'call'>
   replicated(): Replicated
-  barrier(options?: { readonly signal?: AbortSignal }): Promise<number>
+  confirm(options?: { readonly signal?: AbortSignal }): Promise<number>
 }
 
 /** Everything in a backup. */
@@ -72,7 +72,7 @@ export async function takeBackup<D extends Definition, Moment = undefined>(
   const { offset, lastPurge, ...taken } = await copy
     .take(async (least) => {
       // A node without an index reads the events from the leader, which may be ahead of it.
-      if (node.offset < least) await node.barrier(signal && { signal })
+      if (node.offset < least) await node.confirm(signal && { signal })
       const image = imageOf(node, source)
       return {
         ...image,

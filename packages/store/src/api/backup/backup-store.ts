@@ -15,7 +15,7 @@ import { type BackupDestination, resolved, writeDestination } from './backup-io.
 /** Options of {@link backupStore} and `exportStore`. */
 export interface BackupOptions {
   /**
-   * Takes this node's image as it is, without contacting the leader. It works without a quorum, and may lack recent writes.
+   * Takes this node's image as it is, without contacting the leader. It works without a quorum and after a move, and may lack recent writes.
    * A node that began empty and has never caught up refuses with STORE_NODE_EMPTY.
    * @default false
    */
@@ -38,7 +38,7 @@ export interface BackupOptions {
  *     const { offset, bytes } = await backupStore(store, './flags.backup')
  *
  * @returns a description of the backup, once the file is on disk or the stream has finished
- * @throws STORE_NO_LEADER (see `allowStale`), STORE_NODE_EMPTY, STORE_BACKUP_IO, STORE_SCRATCH_FAILED, STORE_CLOSED, STORE_FAILED, the stream's error, the signal's reason
+ * @throws STORE_NO_LEADER and STORE_MOVED (see `allowStale`), STORE_NODE_EMPTY, STORE_BACKUP_IO, STORE_SCRATCH_FAILED, STORE_CLOSED, STORE_FAILED, the stream's error, the signal's reason
  */
 export async function backupStore<D extends Definition>(
   store: Store<D>,

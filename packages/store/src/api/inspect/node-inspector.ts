@@ -39,7 +39,8 @@ export class NodeInspector {
 
   async #resultOf(request: Inspection, { maxBytes, pageBytes }: ResponseRoom): Promise<object> {
     const node = this.#node()
-    if ('allowStale' in request && !request.allowStale) await node.barrier()
+    if ('allowStale' in request && !request.allowStale)
+      await (request.kind === 'begin-backup' ? node.barrier() : node.confirm())
     if (request.kind === 'begin-backup') assertNotEmpty(node)
     if (!('id' in request)) await node.loading.pass()
     switch (request.kind) {

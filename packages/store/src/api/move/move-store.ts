@@ -7,8 +7,8 @@ import { handedOver } from '../open/monitor.ts'
 
 /**
  * Moves a running store to another place or backend. It copies the image and the writes that arrive meanwhile, and then ends the
- * source, whose nodes refuse every later command with STORE_MOVED. Their images stay readable. To leave the source running, use
- * `backupStore` and `restoreStore`.
+ * source, whose nodes refuse every later command with STORE_MOVED. So do `barrier`, and backups and exports without `allowStale`.
+ * Their images and events stay readable, and end at the move. To leave the source running, use `backupStore` and `restoreStore`.
  *
  *     const moved = await moveStore(store, { log: postgresql({ pool, name: 'flags' }) })
  *

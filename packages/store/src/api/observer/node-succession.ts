@@ -143,7 +143,7 @@ export class NodeSuccession<D extends Definition> {
   async #catchUp(node: StoreNode<D>): Promise<void> {
     for (;;) {
       try {
-        await node.barrier()
+        await node.confirm()
         break
       } catch (error) {
         // The node lists the lack of a leader as a problem. Any other error means that it has ended.
