@@ -29,7 +29,7 @@ export function clientMembers(options: ClientMembersOptions): ClientMembers {
     const { address } = leader
     const reply: MembersReply =
       address === undefined ? { elsewhere: true } : await exchange(request, (bytes) => send(address, bytes))
-    if ('elsewhere' in reply || ('refused' in reply && reply.isUnknown)) leader.search()
+    if ('elsewhere' in reply) leader.search()
     return reply
   }
   const asked = (request: MembersRequest): Promise<unknown> =>

@@ -30,9 +30,10 @@ export async function autoJoin(members: Members, options: AutoJoinOptions): Prom
       logger.info({}, 'this node is a voter')
       return
     } catch (error) {
-      const { message } = error as Error
+      const { message, cause } = error as Error
       // Raft itself logs the lack of a leader.
-      const isNews = errorCode(error) !== 'STORE_NO_LEADER' && message !== told && !signal.aborted
+      const isLeaderless = [error, cause].some((each) => errorCode(each) === 'STORE_NO_LEADER')
+      const isNews = !isLeaderless && message !== told && !signal.aborted
       if (isNews) logger.warn({ err: error }, `cannot become a voter yet; retrying: ${message}`)
       told = message
       await sleep(clock, retryMs, signal).catch(() => undefined)

@@ -106,8 +106,9 @@ export async function exchange(
     return decodeMembersReply(await send(encodeMembersRequest(request)))
   } catch (error) {
     assertAuthorized(error)
-    return request.do === 'list' || wasNotExecuted(error)
-      ? { elsewhere: true }
+    if (wasNotExecuted(error)) return { elsewhere: true }
+    return mayRepeat(request)
+      ? { elsewhere: true, isUnknown: true }
       : { refused: (error as Error).message, isUnknown: true }
   }
 }
