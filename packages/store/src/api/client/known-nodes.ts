@@ -94,6 +94,8 @@ export class KnownNodes {
   /** The connection to `address` has ended, and the next one may lead to another store. */
   disconnected(address: Address): void {
     this.#addresses.on(address, 'outdated')
+    // The next node there may have an id, as after an upgrade.
+    if (this.store.id === undefined) this.#refreshAtMs = -Infinity
   }
 
   /** Whether the latest list of voters lacks a node that it should have. */
@@ -217,14 +219,16 @@ export class KnownNodes {
       this.#hasOtherPeers ||= this.#neverListed.has(address)
     }
     const pauseMs = leader && !leader.voters ? unlistedRefreshMs : refreshMs
+    const isUnjoined = storeId === undefined && restoredAt !== undefined
     // A client that became idle without the id would later accept any store at that address.
-    this.#refreshAtMs = lacksId ? -Infinity : clock.now() + pauseMs
+    const asksAgain = lacksId || (isUnjoined && this.store.id === undefined)
+    this.#refreshAtMs = asksAgain ? -Infinity : clock.now() + pauseMs
     if (!isOwn) {
       this.#addresses.on(address, 'differed')
       return undefined
     }
     // A node that has yet to join a quorum is asked again. One that cannot name its store is not.
-    this.#addresses.on(address, storeId !== undefined || restoredAt === undefined ? 'identified' : 'unjoined')
+    this.#addresses.on(address, isUnjoined ? 'unjoined' : 'identified')
     // The first commands of a client need not name the store that it has just found.
     if (isFirst && leader !== undefined) this.#addresses.on(leader.address, 'identified')
     return located

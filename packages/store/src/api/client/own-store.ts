@@ -10,6 +10,8 @@ export interface OwnStoreOptions {
   readonly logger: Logger
 }
 
+const code = 'STORE_CLUSTER_SPLIT'
+
 /**
  * The store that a client uses: the first whose leader a peer names. An address can pass to another store with the same cluster id.
  * The client moves there only if that address is a peer, and its own store is gone.
@@ -23,6 +25,8 @@ export class OwnStore {
   /** The same, including restores. */
   changes = 0
   readonly #options: OwnStoreOptions
+  /** By peer, the store that it named before the client had one. A node without a leader serves reads too. */
+  readonly #leaderless = new Map<Address, { readonly storeId: string; readonly restoredAt: number }>()
   #restoredAt = 0
   #survey: Promise<ReadonlyMap<Address, Located>> | undefined
 
@@ -31,9 +35,10 @@ export class OwnStore {
   }
 
   /** Takes the response of a peer, and moves to its store if that is due. */
-  async meet(address: Address, { storeId, restoredAt, leader, hasMoved }: Located): Promise<void> {
-    const { survey, onMoved, logger } = this.#options
-    if (leader !== undefined) this.id ??= storeId
+  async meet(address: Address, located: Located): Promise<void> {
+    const { survey, logger } = this.#options
+    const { storeId, restoredAt, hasMoved } = located
+    if (this.id === undefined) this.#meetFirst(address, located)
     const { id } = this
     if (id === undefined || storeId === undefined) return
     if (storeId === id) return void (this.#restoredAt = Math.max(this.#restoredAt, restoredAt ?? 0))
@@ -42,21 +47,47 @@ export class OwnStore {
     // A store without peers has grown into this quorum.
     if ([...responses.values()].some((each) => each.storeId === storeId && each.directoryId === id))
       return void (this.id = storeId)
-    const fields = { code: 'STORE_CLUSTER_SPLIT', address, storeId: id, peerStoreId: storeId }
+    const fields = { address, storeId: id, peerStoreId: storeId }
     // A node of release 0.7 does not say whether it was restored.
     const mayBeRestored = (restoredAt ?? Infinity) > this.#restoredAt
     if (hasMoved === true || this.#remains(responses, mayBeRestored))
-      return logger.warn(fields, `the node at ${address} belongs to another store, so the client avoids it`)
+      return logger.warn(
+        { code, ...fields },
+        `the node at ${address} belongs to another store, so the client avoids it`,
+      )
+    this.id = storeId
+    this.#restoredAt = restoredAt ?? 0
+    this.#moved(fields, mayBeRestored)
+  }
+
+  #meetFirst(address: Address, { storeId, directoryId, restoredAt, leader, ready }: Located): void {
+    if (storeId === undefined) return
+    const earlier = this.#leaderless.get(address)
+    // On a shared log, a ready node may have a leader without an address.
+    if (leader !== undefined || ready === true) this.id = storeId
+    if (earlier !== undefined && earlier.storeId !== storeId && earlier.storeId !== directoryId) {
+      this.#leaderless.clear()
+      this.#moved(
+        { address, storeId: earlier.storeId, peerStoreId: storeId },
+        (restoredAt ?? Infinity) > earlier.restoredAt,
+      )
+    }
+    this.#leaderless.set(address, { storeId, restoredAt: restoredAt ?? 0 })
+  }
+
+  #moved(
+    fields: Readonly<Record<'address' | 'storeId' | 'peerStoreId', string>>,
+    mayBeRestored: boolean,
+  ): void {
+    const { onMoved, logger } = this.#options
     if (!mayBeRestored) this.moves += 1
     this.changes += 1
-    this.id = storeId
     this.voters = []
-    this.#restoredAt = restoredAt ?? 0
     onMoved()
     const message =
-      `the client's store is gone, so it now uses the new or restored store at ${address}. ` +
+      `the client's store is gone, so it now uses the new or restored store at ${fields.address}. ` +
       'The store was replaced, not split: after a restore or a move, nothing needs to be done'
-    logger.warn({ ...fields, isReplaced: true }, message)
+    logger.warn({ code, ...fields, isReplaced: true }, message)
   }
 
   /** Observers outlive their store, and a restore also leaves a minority of the voters behind. They still respond, but cannot elect a leader. */
