@@ -36,6 +36,10 @@ export function isResponseTooLarge(error: unknown): boolean {
   return matches(error, status.RESOURCE_EXHAUSTED, /^Received message larger than max/)
 }
 
+export function isDenied(error: unknown): boolean {
+  return matches(error, status.PERMISSION_DENIED, /^/)
+}
+
 /** The NOSPACE alarm. */
 export function isOutOfSpace(error: unknown): boolean {
   return matches(error, status.RESOURCE_EXHAUSTED, /database space exceeded/)

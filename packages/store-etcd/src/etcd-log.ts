@@ -1,9 +1,17 @@
-import { type Logger, silentLogger } from '@quorate/base'
+import { type Logger, type Random, silentLogger, systemRandom } from '@quorate/base'
 import type { EntryName, LogEntry, LogPage, PagedSharedLog, StoredSnapshot } from '@quorate/store'
 import type { EtcdClient } from './client.ts'
-import { isCompacted, isRequestTooLarge } from './errors.ts'
+import { isCompacted, isDenied, isOutOfSpace, isRequestTooLarge } from './errors.ts'
 import { entryKey, entryOf, Keys, numbersIn, pieceKey, pointerTo } from './keys.ts'
-import { compact, type Compare, type Operation, txn, type TxnAnswer, watch } from './messages.ts'
+import {
+  compact,
+  type Compare,
+  type KeyValue,
+  type Operation,
+  txn,
+  type TxnAnswer,
+  watch,
+} from './messages.ts'
 import { RangeReader } from './range-reader.ts'
 
 /** Bytes of a request that are reserved for keys and framing. */
@@ -20,6 +28,7 @@ export interface EtcdLogOptions {
   /** Whether the log may compact the history of the whole etcd cluster. */
   readonly compacts: boolean
   readonly maxRequestBytes: number
+  readonly random?: Random | undefined
 }
 
 /** A log stored as keys in etcd. {@link Keys} describes the layout. */
@@ -27,14 +36,17 @@ export class EtcdLog implements PagedSharedLog {
   readonly historyRefusal =
     'etcd stops all writes at its storage quota (--quota-backend-bytes, 2 GiB by default)'
   readonly name: string
+  storeId: string | undefined
   maxEntryBytes: number
+  readonly #random: Random
   readonly #client: EtcdClient
   readonly #keys: Keys
   readonly #reader: RangeReader
   readonly #compacts: boolean
   #logger: Logger = silentLogger
 
-  constructor({ client, name, compacts, maxRequestBytes }: EtcdLogOptions) {
+  constructor({ client, name, compacts, maxRequestBytes, random = systemRandom }: EtcdLogOptions) {
+    this.#random = random
     this.name = name
     this.maxEntryBytes = Math.min(entryBytes.max, maxRequestBytes - requestOverhead)
     this.#client = client
@@ -47,15 +59,9 @@ export class EtcdLog implements PagedSharedLog {
     this.#logger = context?.logger ?? silentLogger
     const keys = this.#keys
     // Under the NOSPACE alarm etcd rejects a transaction that contains a put, even in a branch that does not run.
-    const [[end] = []] = await this.#reader.read([keys.range('end')])
-    if (end !== undefined) return
-    const first = { number: 0, id: 0 }
-    const puts = [
-      keys.put('end', pointerTo(first)),
-      keys.put(entryKey(0, 0)),
-      keys.put('snapshot', pointerTo(first, 0)),
-    ]
-    await this.#txn(puts, [keys.isAbsent('end')])
+    const [[end] = [], [id] = []] = await this.#reader.read([keys.range('end'), keys.range('id')])
+    const known = (end === undefined ? await this.#createLog() : id) ?? (await this.#createId())
+    this.storeId = known && Buffer.from(known.value).toString()
   }
 
   watch(onAppended: (number: number) => void, signal: AbortSignal): Promise<void> {
@@ -146,6 +152,40 @@ export class EtcdLog implements PagedSharedLog {
 
   async close(): Promise<void> {
     this.#client.close()
+  }
+
+  /** It replaces the id that a deleted store of this name may have left behind. @returns the id, also if another process was first */
+  async #createLog(): Promise<KeyValue | undefined> {
+    const keys = this.#keys
+    const first = { number: 0, id: 0 }
+    const puts = [
+      keys.put('end', pointerTo(first)),
+      keys.put(entryKey(0, 0)),
+      keys.put('snapshot', pointerTo(first, 0)),
+      this.#putId(),
+    ]
+    await this.#txn(puts, [keys.isAbsent('end')])
+    return this.#readId()
+  }
+
+  /** For a log of release 0.9 or earlier. A process that cannot write must still open it. */
+  async #createId(): Promise<KeyValue | undefined> {
+    try {
+      await this.#txn([this.#putId()], [this.#keys.isAbsent('id')])
+    } catch (err) {
+      if (!isDenied(err) && !isOutOfSpace(err)) throw err
+      this.#logger.info({ err }, 'cannot give the store an id, so clients cannot tell it from another store')
+    }
+    return this.#readId()
+  }
+
+  #putId(): Operation {
+    return this.#keys.put('id', String(Math.floor(this.#random() * 2 ** 53)))
+  }
+
+  async #readId(): Promise<KeyValue | undefined> {
+    const [[id] = []] = await this.#reader.read([this.#keys.range('id')])
+    return id
   }
 
   async *#pieces(number: number, total: number): AsyncGenerator<Uint8Array, void, undefined> {

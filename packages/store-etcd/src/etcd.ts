@@ -64,6 +64,7 @@ export function etcd(options: EtcdOptions): Ordering {
     name,
     compacts: checked.compaction,
     maxRequestBytes: checked.maxRequestBytes,
+    random: shared.random,
   })
   return sharedOrdering(log, shared)
 }

@@ -8,6 +8,7 @@ const target = { createRevision: 1, value: 3 } as const
 /**
  * Builds operations on the keys of one store, which all start with `quorate/NAME/`:
  *
+ * - `id`: the id of the store, a random number without leading zeros
  * - `end`: the number and id of the last entry
  * - `log/NUMBER/ID`: an entry
  * - `snapshot`: the number, id and piece count of the newest snapshot

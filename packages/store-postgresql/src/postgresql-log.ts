@@ -1,5 +1,12 @@
 import { once } from 'node:events'
-import { assertInvariant, errorCode, type Logger, systemClock } from '@quorate/base'
+import {
+  assertInvariant,
+  errorCode,
+  type Logger,
+  type Random,
+  systemClock,
+  systemRandom,
+} from '@quorate/base'
 import {
   type EntryName,
   type LogEntry,
@@ -28,6 +35,9 @@ const slowFactor = 3
 /** SQLSTATE classes: not supported, undefined function or no privilege, and not in the required state. */
 const unsupported = /^(0A|42|55)...$/
 
+/** SQLSTATEs: no privilege, also by a row security policy, and a full disk. */
+const unwritable = /^(42501|53100)$/
+
 /** An append of this process whose commit PostgreSQL has not confirmed. */
 interface Unconfirmed {
   readonly number: number
@@ -39,7 +49,9 @@ interface Unconfirmed {
 export class PostgresqlLog implements PagedSharedLog {
   readonly maxEntryBytes = 4_195_328
   readonly name: string
+  storeId: string | undefined
   readonly #pool: PostgresqlPool
+  readonly #random: Random
   readonly #connections: Connections
   readonly #timeoutMs: number
   /** By entry id. */
@@ -52,7 +64,8 @@ export class PostgresqlLog implements PagedSharedLog {
   #leadMs: number | undefined
   #found: { readonly tables: Tables; readonly statements: Statements } | undefined
 
-  constructor(pool: PostgresqlPool, name: string, timeoutMs: number) {
+  constructor(pool: PostgresqlPool, name: string, timeoutMs: number, random: Random = systemRandom) {
+    this.#random = random
     this.#pool = pool
     this.#connections = new Connections(pool)
     this.name = name
@@ -69,7 +82,7 @@ export class PostgresqlLog implements PagedSharedLog {
 
   async open(context?: { readonly logger: Logger }): Promise<void> {
     const hasTimeline = await this.#revealsTimeline(context?.logger)
-    await this.#connections.transaction(slowFactor * this.#timeoutMs, async (query) => {
+    this.storeId = await this.#connections.transaction(slowFactor * this.#timeoutMs, async (query) => {
       let [found] = (await query({ text: findTables })).rows
       if (found?.['log'] === null || found?.['snapshots'] === null) {
         await query({ text: createTables })
@@ -81,6 +94,7 @@ export class PostgresqlLog implements PagedSharedLog {
       if (hasTimeline) await query(this.#bind('createTimeline'))
       // A deleted store of this name may have left its timeline behind.
       if (hasTimeline && isNew) await query(this.#bind('setTimeline', null))
+      return this.#identify(query, isNew, context?.logger)
     })
   }
 
@@ -206,6 +220,31 @@ export class PostgresqlLog implements PagedSharedLog {
     }
     const last = entries.at(-1)?.number ?? after
     for (const [id, { number }] of this.#unconfirmed) if (number <= last) this.#unconfirmed.delete(id)
+  }
+
+  /**
+   * Reads the store's id, and first creates it if necessary. The insert waits for that of another process, so both read the same id.
+   *
+   * @param isNew - this transaction has created the log. A deleted store of this name may have left its id behind
+   * @returns undefined if the store has none, and this process cannot write one
+   */
+  async #identify(
+    query: (query: PostgresqlQuery) => Promise<PostgresqlResult>,
+    isNew: boolean,
+    logger: Logger | undefined,
+  ): Promise<string | undefined> {
+    const read = async () => (await query(this.#bind('readId'))).rows[0]?.['id'] as string | undefined
+    const known = isNew ? undefined : await read()
+    if (known !== undefined) return known
+    await query({ text: 'savepoint id' })
+    try {
+      await query(this.#bind('createId', Math.floor(this.#random() * 2 ** 53), isNew))
+    } catch (err) {
+      if (!unwritable.test(errorCode(err) ?? '')) throw err
+      await query({ text: 'rollback to savepoint id' })
+      logger?.info({ err }, 'cannot give the store an id, so clients cannot tell it from another store')
+    }
+    return read()
   }
 
   /** Some hosted and compatible servers lack the functions, or deny them. */

@@ -39,5 +39,5 @@ const optionsCheck = fields({
 export function postgresql(options: PostgresqlOptions): Ordering {
   const { pool, name, requestTimeoutMs, ...shared } = options
   const checked = checkedOptions('postgresql', optionsCheck, { pool, name, requestTimeoutMs })
-  return sharedOrdering(new PostgresqlLog(pool, name, checked.requestTimeoutMs), shared)
+  return sharedOrdering(new PostgresqlLog(pool, name, checked.requestTimeoutMs, shared.random), shared)
 }

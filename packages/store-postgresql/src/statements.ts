@@ -78,6 +78,8 @@ const durably = `case current_setting('synchronous_commit') when 'off' then set_
 export type Statements = Readonly<
   Record<
     | 'createLog'
+    | 'createId'
+    | 'readId'
     | 'createTimeline'
     | 'setTimeline'
     | 'append'
@@ -106,6 +108,13 @@ export function statementsFor({ log, snapshots, oid }: Tables, hasTimeline: bool
         select $1::text, 0, 0, '' where not exists (select from ${log} where store = $1)
         on conflict do nothing returning number`,
     },
+    // With `$3`, it replaces an existing id.
+    createId: {
+      text: `
+        insert into ${log} (store, number, id, bytes) values ($1::text || '/id', 0, $2::bigint, '')
+        on conflict (store, number) do update set id = excluded.id where $3::boolean returning ${durably}`,
+    },
+    readId: { text: `select id::text from ${log} where store = $1::text || '/id' and number = 0` },
     createTimeline: {
       text: `
         insert into ${log} (store, number, id, bytes) select $1::text || '/timeline', 0, ${current}, ''

@@ -2,6 +2,7 @@ import { type Closers } from '@quorate/base'
 import { tcp } from '@quorate/transport-tcp'
 import { answerClient } from '../../backends/raft/client-requests.ts'
 import { openLink } from '../../backends/raft/link.ts'
+import { sharedStoreId } from '../../backends/shared/shared-ordering.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
 import { asksForStore, encodeLocated } from '../../protocol/messages/leader-message.ts'
 import { encodeMembersReply } from '../../protocol/messages/members-message.ts'
@@ -33,6 +34,7 @@ export async function serveClients(
   )
   const { ordering } = node.parts
   const identity = kind === 'alone' ? await readIdentity(layoutOf(options.path).identity) : undefined
+  const id = (): string | undefined => identity?.directoryId ?? sharedStoreId(ordering)
   return () =>
     link.serve(
       async (message, asker) => {
@@ -44,16 +46,17 @@ export async function serveClients(
           ask: ordering.ask.bind(ordering),
         }
         const response = (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker)
-        return identity && asksForStore(message)
+        return id() !== undefined && asksForStore(message)
           ? encodeLocated(message, await response, {
-              storeId: identity.directoryId,
+              storeId: id(),
               restoredAt: node.restoredAt,
               ready: node.isReady,
               isObserver: false,
+              hasMoved: node.hasMoved || undefined,
               offset: node.offset,
             })
           : response
       },
-      { id: () => identity?.directoryId },
+      { id },
     )
 }

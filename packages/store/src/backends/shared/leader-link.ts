@@ -10,13 +10,15 @@ import {
   type Transport,
   TransportError,
 } from '@quorate/transport'
-import { executeApi } from '../../protocol/command-api.ts'
+import { executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
 
 /** Dependencies of a {@link LeaderLink}. */
 export interface LeaderLinkOptions {
   /** The name of the store. */
   readonly store: string
+  /** See `SharedLog.storeId`. */
+  readonly storeId: () => string | undefined
   readonly nodeId: number
   readonly transport: Transport
   readonly clock: Clock
@@ -52,14 +54,16 @@ export class LeaderLink {
   async #listen(address: Address): Promise<Address> {
     const { store, nodeId, transport, clock } = this.#options
     const own = recipient(store, nodeId)
-    const execute = handle(executeApi, ({ clusterId, message }) => {
+    const execute = handle(taggedExecuteApi, async ({ clusterId, storeId, message }) => {
       if (clusterId[0] === own[0] && !own.equals(clusterId))
         throw new RpcError(
           'INCONSISTENT_CLUSTER_ID',
           `this address belongs to node ${nodeId} of store '${store}'`,
         )
       if (this.#answer === undefined) throw nodeNotReady('the node is starting')
-      return this.#answer(message)
+      if (storeId !== undefined && storeId !== this.#options.storeId())
+        throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this node belongs to another store')
+      return { message: await this.#answer(message), votersTag: 0 }
     })
     // Any peer can send malformed requests at any rate.
     const logger = limitRepeats(this.#options.logger, clock)

@@ -45,6 +45,13 @@ export interface SharedLog {
   /** The name of the store. Forwarded commands carry it with the id of the leader. @default '' */
   readonly name?: string
   /**
+   * A random id that is stored with the log, by which clients notice another store at the same address. It must be known when `open`
+   * resolves, be equal in all processes that have one, and change when the log is deleted and created again.
+   *
+   * @default absent: clients take this store for their own
+   */
+  readonly storeId?: string | undefined
+  /**
    * Maximum size of an entry in bytes. An implementation that learns of a lower limit may reduce it before `append` rejects.
    * The leader then writes the pending commands in smaller entries.
    */

@@ -2,7 +2,9 @@ import { type Cancel, limitRepeats, type Logger, raceSignal, sleep } from '@quor
 import { within } from '@quorate/base/internal'
 import { type Address, TransportError } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
-import { encodeLeader } from '../../protocol/messages/leader-message.ts'
+import { asksForStore, encodeLeader, encodeLocated } from '../../protocol/messages/leader-message.ts'
+import { decodeReadiness, encodeOriginQuestion } from '../../protocol/messages/status-message.ts'
+import { nodeNotReady } from '../../protocol/not-executed.ts'
 import { StoreError } from '../../errors.ts'
 import type {
   EarlierSnapshot,
@@ -67,6 +69,11 @@ export function sharedOrdering(
   return new SharedOrdering(log, checkSharedOptions(options), options.logger !== undefined)
 }
 
+/** The `storeId` of the shared log behind `ordering`, if it has one. */
+export function sharedStoreId(ordering: Ordering): string | undefined {
+  return ordering instanceof SharedOrdering ? ordering.storeId : undefined
+}
+
 class SharedOrdering implements Ordering {
   readonly nodeId: number
   readonly maxFrameBytes: number | undefined
@@ -119,7 +126,7 @@ class SharedOrdering implements Ordering {
     if (log.appendWithin !== undefined)
       this.within = (transaction) =>
         new LogTransaction({ log, reader: () => this.#opened, transaction, random })
-    const names = { store: log.name ?? '', nodeId: this.nodeId }
+    const names = { store: log.name ?? '', storeId: () => this.storeId, nodeId: this.nodeId }
     this.#link = new LeaderLink({ ...names, transport, clock, random, logger, timeoutMs: leaderTimeoutMs })
     this.#proof = new LeaderProof({
       clock,
@@ -139,6 +146,12 @@ class SharedOrdering implements Ordering {
   /** A batch holds up to this many bytes of records and of results, and one record and one result may exceed that. */
   get maxBatchBytes(): number {
     return Math.floor((this.#log.maxEntryBytes - entryOverhead) / 4)
+  }
+
+  get storeId(): string | undefined {
+    const { storeId } = this.#log
+    // A log that was written for release 0.9 may use this name for a field of its own.
+    return typeof storeId === 'string' ? storeId : undefined
   }
 
   get retainsHistory(): true | string {
@@ -232,6 +245,7 @@ class SharedOrdering implements Ordering {
   serve(answer: (request: Uint8Array) => Promise<Uint8Array>): void {
     this.#link.serve(async (request) => {
       if (request[0] !== messageType.leader) return answer(request)
+      if (asksForStore(request)) return this.#locate(request, answer)
       return isMarkQuestion(request) ? this.#answerMark(decodeMarkQuestion(request)) : this.#nameLeader()
     })
   }
@@ -332,6 +346,27 @@ class SharedOrdering implements Ordering {
   get #hasRemoteLeader(): boolean {
     const { nodeId = 0, address } = this.#reader?.leader ?? {}
     return nodeId !== 0 && nodeId !== this.nodeId && address !== undefined && this.#closing === undefined
+  }
+
+  async #locate(
+    question: Uint8Array,
+    answer: (request: Uint8Array) => Promise<Uint8Array>,
+  ): Promise<Uint8Array> {
+    // A response without an id would make the client trust this connection.
+    if (this.#reader === undefined) throw nodeNotReady('the node is starting')
+    const leader = await this.#nameLeader()
+    const { storeId } = this
+    if (storeId === undefined) return leader
+    const { restoredAt = 0, ready, offset } = decodeReadiness(await answer(encodeOriginQuestion()))
+    const hasMoved = this.#follower?.hasMoved?.() || undefined
+    return encodeLocated(question, leader, {
+      storeId,
+      restoredAt,
+      ready,
+      isObserver: false,
+      hasMoved,
+      offset,
+    })
   }
 
   /** A client that gets no leader asks again. */
