@@ -220,6 +220,8 @@ const clientReachNames = [
   'votersRetired',
   'backupsRestored',
   'storesMoved',
+  'backendsChanged',
+  'failingReadsChecked',
   'otherStoresRun',
   'commandsAnswered',
   'commandsDenied',

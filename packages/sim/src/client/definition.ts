@@ -32,6 +32,8 @@ export const journal = {
   ),
   grant: command({ revoked }, { user: z.string() }, (tx, { user }) => tx.revoked.delete(user)),
   note: command({ Noted }, { number: z.int() }, (tx, noted) => tx.Noted(noted)),
+  /** It throws on a node that lacks the entry. */
+  stepsOf: command({ entries }, { id: z.int() }, (tx, { id }) => tx.entries.get(id)!.steps),
   count: command({ entries }, {}, (tx) => tx.entries.size),
 }
 

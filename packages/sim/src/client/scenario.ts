@@ -2,6 +2,8 @@ import { sleep } from '@quorate/base'
 import type { NodeId } from '@quorate/raft'
 import { check } from '../checks/violation.ts'
 import type { ScenarioReport } from '../scenario/scenario.ts'
+import { checkBackendMoves } from './backend-moves.ts'
+import { readBesideLaggingNode } from './failing-reads.ts'
 import { checkFailover } from './failover.ts'
 import { clientFaults, type Stage } from './faults.ts'
 import { Outcomes } from './outcomes.ts'
@@ -11,6 +13,7 @@ import { checkRollingRestart } from './rolling-restart.ts'
 import { Site } from './site.ts'
 import { User } from './user.ts'
 
+const faults = [...clientFaults, readBesideLaggingNode]
 const rounds = 4
 const userCount = 3
 /** A client leaves a silent node after 16 s, and may then wait for others. */
@@ -34,7 +37,7 @@ export async function runClients(seed: number, print?: (line: string) => void): 
   await site.finish('a write', quorum.leader.store.execute.add(forbidden))
   for (let count = 0; count < 20; count++) await raiseFloor(stage)
   const stopVisits = visit(stage)
-  for (const [round, fault] of random.shuffled(clientFaults).slice(0, rounds).entries()) {
+  for (const [round, fault] of random.shuffled(faults).slice(0, rounds).entries()) {
     while (users.length < userCount)
       users.push(
         new User(site, outcomes, new ClientProcess(site, 201 + 10 * round + users.length, peersOf(site))),
@@ -48,7 +51,7 @@ export async function runClients(seed: number, print?: (line: string) => void): 
   }
   stopVisits()
   await checkIdle(stage)
-  for (const voter of quorum.voters) voter.kill()
+  await checkBackendMoves(stage)
   await checkRollingRestart(site)
   return {
     seed,

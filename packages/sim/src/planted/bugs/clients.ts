@@ -36,6 +36,21 @@ export const clientBugs: readonly PlantedBug[] = [
     find: 'ask: steady.read',
     replace: 'ask: steady.ask.bind(steady)',
   }),
+  bug('stays with a lagging node whose read throws', {
+    file: 'assembly/request-handler.ts',
+    find: '{ ...reply, offset: state().offset }',
+    replace: 'reply',
+  }),
+  bug('gets STORE_MOVED for a command that the target has committed', {
+    file: 'client/calls/doubt.ts',
+    find: "code !== 'STORE_MOVED'",
+    replace: 'true',
+  }),
+  bug('the source of a move confirms a barrier', {
+    file: 'assembly/store-node.ts',
+    find: 'if (this.hasMoved) throw',
+    replace: 'if (false) throw',
+  }),
   bug('keeps searching while it is idle', {
     file: 'api/client/leader-finder.ts',
     find: '&& !isNeeded()',
