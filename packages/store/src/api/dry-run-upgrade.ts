@@ -63,7 +63,7 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
   const node = nodeOf(store, 'dryRunUpgrade')
   const { engine, clock } = node.parts
   const { schema, events: catalog } = engineOf<Next>(next)
-  await node.barrier(signal && { signal })
+  await node.confirm(signal && { signal })
   const replicated = { ...node.replicated(), unfinished: [] }
   const { state, memberSchemas } = replicated
   const stored = memberSchemas.get(recordedSchemaId)

@@ -296,7 +296,7 @@ export class Archiver implements NodeArchiver {
     if (!chunks.continuesHead()) {
       // Read the head again, because a follower may have sent the batches that this node has dropped.
       await chunks.refresh()
-      await node.barrier()
+      await node.confirm()
       if (chunks.head !== undefined && chunks.isUnknown(chunks.head)) chunks.stranger = chunks.head
     } else if (clock.now() - Math.max(this.#lookedAtMs, this.#sentAtMs) >= lookIntervalMs) {
       await chunks.look()
@@ -330,7 +330,7 @@ export class Archiver implements NodeArchiver {
     const { stranger } = chunks
     if (stranger !== undefined && chunks.rivals === undefined) {
       // Without the barrier, a node that lags would take the head of its own log for another's.
-      if (chunks.isUnknown(stranger)) await ports.node.barrier()
+      if (chunks.isUnknown(stranger)) await ports.node.confirm()
       if (chunks.isUnknown(stranger)) chunks.rivals = stranger.chunk === undefined ? [] : [stranger.chunk]
       else if (!ports.backlog.has(stranger.last) && holds(ports.backlog.spans, stranger.last) !== true) {
         // The head is older than the spans, so only overlapping chunks can show another log.
