@@ -109,8 +109,8 @@ catalogs:
       specifier: ^3.1.0
       version: 3.1.0
     msgpackr:
-      specifier: ^2.1.3
-      version: 2.1.3
+      specifier: 2.1.6
+      version: 2.1.6
     node:
       specifier: ^24.18.0
       version: 24.21.0
@@ -219,8 +219,8 @@ importers:
         specifier: ^2.10.0
         version: 2.10.0
       msgpackr:
-        specifier: ^2.1.3
-        version: 2.1.3
+        specifier: 2.1.6
+        version: 2.1.6
       pino:
         specifier: ^10.4.0
         version: 10.4.0
@@ -442,7 +442,7 @@ importers:
         version: link:../../packages/transport-tcp
       msgpackr:
         specifier: 'catalog:'
-        version: 2.1.3
+        version: 2.1.6
 
   examples/quickstart:
     dependencies:
@@ -700,7 +700,7 @@ importers:
         version: link:../transport
       msgpackr:
         specifier: 'catalog:'
-        version: 2.1.3
+        version: 2.1.6
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -1009,7 +1009,7 @@ importers:
         version: 1.0.16
       msgpackr:
         specifier: 'catalog:'
-        version: 2.1.3
+        version: 2.1.6
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -1079,7 +1079,7 @@ importers:
         version: 14.0.3
       msgpackr:
         specifier: 'catalog:'
-        version: 2.1.3
+        version: 2.1.6
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -1116,7 +1116,7 @@ importers:
         version: 10.0.0
       msgpackr:
         specifier: 'catalog:'
-        version: 2.1.3
+        version: 2.1.6
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -1200,7 +1200,7 @@ importers:
         version: link:../base
       msgpackr:
         specifier: 'catalog:'
-        version: 2.1.3
+        version: 2.1.6
     devDependencies:
       fast-check:
         specifier: 'catalog:'
@@ -3675,8 +3675,8 @@ packages:
     resolution: {integrity: sha512-/dOQboWnkR1cjm88XyH/cGSivECGgyQu3814+bNUAq5wACQC8Ya/CViB9WApvWJ5Hya/JJQQmUeBFOZj8MLjGA==}
     hasBin: true
 
-  msgpackr@2.1.3:
-    resolution: {integrity: sha512-C8pQ8SJjwH9C9JiCe5asXWvJC3melOxMuBj7vpTY95096ay6r1wPXG0XN56wMaRpzRPE3hdf4ufukia/j+beKQ==}
+  msgpackr@2.1.6:
+    resolution: {integrity: sha512-2hvi26eiyGGxkn3vghdeGJ2q84YE3/8M7hBLh0ZTBDblR4Mls7FRRCNi+ywAy5IhaOL0rSZCulW7cokXu2YX0g==}
 
   napi-macros@2.2.2:
     resolution: {integrity: sha512-hmEVtAGYzVQpCKdbQea4skABsdXW4RUh5t5mJ2zzqowJS2OyXZTU1KhDVFhx+NlWZ4ap9mqR9TcDO3LTTttd+g==}
@@ -6370,7 +6370,7 @@ snapshots:
       '@msgpackr-extract/msgpackr-extract-win32-x64': 3.0.7
     optional: true
 
-  msgpackr@2.1.3:
+  msgpackr@2.1.6:
     optionalDependencies:
       msgpackr-extract: 3.0.7
 

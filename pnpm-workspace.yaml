@@ -49,7 +49,7 @@ catalog:
   knip: ^6.44.2
   level: ^10.0.0
   memory-level: ^3.1.0
-  msgpackr: ^2.1.3
+  msgpackr: 2.1.6
   node: ^24.18.0
   node-cron: ^4.6.0
   oxfmt: ^0.79.0
