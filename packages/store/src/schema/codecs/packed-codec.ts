@@ -93,16 +93,38 @@ function wellFormed(text: string): string {
 }
 
 const guard = new ByteReader()
+const marked = '\uFEFF'.padEnd(65)
+/** Found out on first use, when the other imports have had their chance to load the addon. */
+let dropsMark: boolean | undefined
 
 /** msgpackr trusts its input, so lengths and extension types are checked first. @throws UnreadableBytesError */
 function unpack(bytes: Uint8Array, outer: ByteReader): unknown {
   guard.reset(bytes).skip({ standardOnly: true })
   outer.addElements(guard.elements)
   try {
-    return packr.unpack(bytes)
+    return mayLoseMark(bytes) ? unpackAroundStrings(guard.reset(bytes)) : packr.unpack(bytes)
   } catch (cause) {
     throw new UnreadableBytesError(`a packed value is damaged: ${String(cause)}`, { cause })
   }
+}
+
+/** Whether the bytes have a U+FEFF. Without its native addon, msgpackr drops one that begins a string of over 64 bytes. */
+function mayLoseMark(bytes: Uint8Array): boolean {
+  if (bytes.length <= 64) return false
+  dropsMark ??= packr.unpack(packr.pack(marked)) !== marked
+  return dropsMark && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes('\uFEFF')
+}
+
+/** Like `packr.unpack`, but strings are read as in any other field. */
+function unpackAroundStrings(from: ByteReader): unknown {
+  const { at, next } = from
+  const item = (): unknown => unpackAroundStrings(from)
+  if (next >= 0xd9 && next <= 0xdb) return from.string()
+  if (next >> 4 === 0x9 || next === 0xdc || next === 0xdd) return Array.from({ length: from.array() }, item)
+  if (next >> 4 === 0x8 || next === 0xde || next === 0xdf)
+    return new Map(Array.from({ length: from.map() }, () => [item(), item()]))
+  from.skip()
+  return packr.unpack(from.copy(at))
 }
 
 /** The inverse of {@link toWire}. The result is frozen, and shares no memory with the bytes. @throws UnreadableBytesError */
