@@ -71,6 +71,7 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
   const report = { offset: state.offset, problems: [], checked: 0, rejected: 0, rows: [] as RejectedRow[] }
   try {
     schema.assertCompatible(recorded)
+    schema.assertPackedTypes(recorded)
   } catch (error) {
     if (!(error instanceof StoreError)) throw error
     return { ok: false, ...report, problems: error.details['problems'] as string[] }

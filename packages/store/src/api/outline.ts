@@ -9,7 +9,7 @@ import { differences } from '../schema/evolution/outline-changes.ts'
  * @throws STORE_DEFINITION_INVALID
  */
 export function outline(definition: Definition): Outline {
-  return engineOf(definition).outline
+  return engineOf(definition).schema.packed.outline
 }
 
 /** An {@link outline} as the compiler sees it in a JSON file. */
@@ -23,5 +23,9 @@ export type JsonOutline = Readonly<Record<string, { readonly name: string; reado
  * @throws STORE_DEFINITION_INVALID
  */
 export function incompatibilities(older: JsonOutline, definition: Definition): string[] {
-  return differences(older as Outline, outline(definition))
+  const engine = engineOf(definition)
+  return [
+    ...differences(older as Outline, engine.outline),
+    ...engine.schema.packed.differencesFrom(older as Outline),
+  ]
 }

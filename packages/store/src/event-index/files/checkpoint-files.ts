@@ -35,13 +35,13 @@ export class CheckpointFiles implements CheckpointStore {
 
   async write(
     name: string,
-    { fingerprint, events, offset }: CheckpointHeader,
+    { fingerprint, events, packed, offset }: CheckpointHeader,
     pieces: AsyncIterable<Uint8Array>,
     flush: () => Promise<void>,
   ): Promise<void> {
     const previous = this.#find(name)
     const frames = await this.#written(pieces)
-    const header = { fingerprint, events, offset }
+    const header = { fingerprint, events, ...(packed !== undefined && { packed }), offset }
     this.saved = [...this.saved.filter((other) => other !== previous), { name, header, ...frames }]
     await flush()
     for (const segment of previous?.segments ?? []) await this.#options.files.remove(segment.name)

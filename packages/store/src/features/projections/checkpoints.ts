@@ -22,6 +22,8 @@ export interface CheckpointName {
   readonly fingerprint: string
   /** Changes with the fields and the tags of its events. */
   readonly events: string
+  /** Changes with the types inside the packed values of its tables. */
+  readonly packed?: string | undefined
 }
 
 /** Where one projection keeps its tables and its checkpoint. */
@@ -82,6 +84,7 @@ export class Checkpoints implements ProjectionStorage {
     const header = index?.checkpoints.header(name)
     if (header?.fingerprint !== code.fingerprint || (header.events ?? code.events) !== code.events)
       return undefined
+    if ((header.packed ?? code.packed) !== code.packed) return undefined
     const loader = engine.loader()
     for await (const piece of this.#paced(index!.checkpoints.read(name))) loader.add(piece)
     return { state: loader.finish(), offset: header.offset }

@@ -37,11 +37,22 @@ export class RuleCheck {
     this.stop()
     const { state, recorded } = this.#options.latest()
     this.hasPassed = false
-    this.#checkSome(this.#options.engine.schema.ruleViolations(recorded, state))
+    this.#checkSome(this.#steps(recorded, state))
   }
 
   stop(): void {
     this.#cancel?.()
+  }
+
+  *#steps(recorded: string | undefined, state: State): Generator<Violation | undefined, void, undefined> {
+    const { engine, logger } = this.#options
+    yield* engine.schema.ruleViolations(recorded, state)
+    this.hasPassed = true
+    // Release 0.9 opened a store with such values, so they hold nothing up.
+    for (const warning of engine.schema.contradictions(recorded, state)) {
+      if (warning !== undefined) logger.warn({ code: 'STORE_RULE_VIOLATED' }, warning)
+      yield undefined
+    }
   }
 
   #checkSome(rows: Iterator<Violation | undefined, void>): void {
@@ -49,11 +60,7 @@ export class RuleCheck {
     this.#cancel = undefined
     for (let count = 0; count < rowsPerTick; count++) {
       const { done, value: violation } = unlessDamaged(() => rows.next()) ?? {}
-      if (done === undefined) return
-      if (done) {
-        this.hasPassed = true
-        return
-      }
+      if (done !== false) return
       if (violation !== undefined) return this.#awaitRepair(violation)
     }
     this.#cancel = this.#options.clock.setTimer(0, () => this.#checkSome(rows))

@@ -3,7 +3,16 @@ import type { Declared } from '../definition/fields.ts'
 import { formerNamesOf } from '../definition/migration.ts'
 import { hasConversions } from '../zod/conversions.ts'
 import { isConstantDefault } from '../zod/constant-default.ts'
-import { childrenOf, defOf, eachNested, isRecursive, resolved, type Schema, within } from '../zod/walk.ts'
+import {
+  childrenOf,
+  classOf,
+  defOf,
+  eachNested,
+  isRecursive,
+  resolved,
+  type Schema,
+  within,
+} from '../zod/walk.ts'
 import {
   bigintCodec,
   booleanCodec,
@@ -80,6 +89,13 @@ function compileFields(
   return new FieldsCodec(compiled, refinement)
 }
 
+const packedSchemas = new WeakSet<Schema>()
+
+/** Whether a schema was compiled to the general codec. Compiling it again to find out would call its defaults again. */
+export function isPacked(schema: Schema): boolean {
+  return packedSchemas.has(schema)
+}
+
 function compile(schema: Schema): Codec {
   const def = defOf(schema)
   const nested: Codec[] = []
@@ -88,7 +104,10 @@ function compile(schema: Schema): Codec {
     nested.push(codec)
     return codec
   })
-  if (positional === undefined) return convertingCodec(packedCodec(def.type), schema)
+  if (positional === undefined) {
+    packedSchemas.add(schema)
+    return convertingCodec(packedCodec(def.type), schema)
+  }
   const isComputed = def.type === 'default' && !hasOwnDefault(positional, nested)
   if (isComputed || convertsItself(schema) || nested.some((codec) => codec.converts && !codec.keepsLayout))
     return convertingCodec(positional, schema)
@@ -229,10 +248,6 @@ function notASchema(value: unknown): ValueError {
   return typeof value === 'object' && value !== null && '_def' in value
     ? new ValueError('this is a zod 3 schema; use zod 4')
     : expected('a zod schema', value)
-}
-
-function classOf(schema: Schema): { readonly name: string } | undefined {
-  return schema._zod.bag['Class'] as { readonly name: string } | undefined
 }
 
 function isLoose({ catchall }: z.core.$ZodObjectDef): boolean {

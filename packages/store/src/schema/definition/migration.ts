@@ -50,8 +50,9 @@ export function migration<F extends Fields>(
 const formerNames = new WeakMap<Schema, readonly string[]>()
 
 /**
- * Declares that the field at this position had another name. It works at any depth, in tables and events. Records hold no
- * names, so nothing is rewritten, and nodes with the old name can run alongside.
+ * Declares that the field at this position had another name. It works in tables and events, also in nested objects. Records hold
+ * no names, so nothing is rewritten, and nodes with the old name can run alongside. A packed value, such as a map or a set, does hold
+ * names: a rename inside one needs a migration or an upcast.
  *
  *     table(1, { id: z.string(), blocked: renamedFrom('banned', z.boolean()) }, { key: 'id' })
  */

@@ -39,7 +39,7 @@ export function partDifferences(was: Part, now: Part): string[] {
   const { name } = now
   if (was.kind === 'value' && now.kind === 'value') {
     const change = changeOf(was.value, now.value)
-    return change === undefined ? [] : [`${name} ${change}; keep it, and add a value with a new record id`]
+    return change === undefined ? [] : [`${name} ${change}; ${changeAdvice(now)}`]
   }
   if (was.kind === 'value' || now.kind === 'value' || was.kind !== now.kind)
     return [`${was.name} was of the kind '${was.kind}' and is now a ${now.kind}; use a new record id`]
@@ -47,8 +47,7 @@ export function partDifferences(was: Part, now: Part): string[] {
   if (was.kind === 'event' && now.kind === 'event' && was.changes && !now.changes)
     return [`${name} no longer has \`changes\`; old records still need them`]
   return fieldProblems(was.fields, now.fields).map(
-    ({ field, text }) =>
-      `${name}.${field} ${text}; keep the ${now.kind}, and add one with a new record id${now.kind === 'event' ? ' (see upcast)' : ''}`,
+    ({ field, text }) => `${name}.${field} ${text}; ${changeAdvice(now)}`,
   )
 }
 
@@ -80,6 +79,25 @@ export function latestFields(part: PartShape): FieldShapes {
   return part.kind === 'table' ? (versionsOf(part).at(-1) as FieldShapes) : part.fields
 }
 
+/** How many migrations a part has. */
+export function latestVersion(part: PartShape): number {
+  return part.kind === 'table' ? (part.migrated?.length ?? 0) : 0
+}
+
+/** What to do instead of changing the `stored` fields of one version of a part. */
+export function changeAdvice(
+  part: Part,
+  version: number = 0,
+  stored: FieldShapes = latestFields(part),
+): string {
+  if (part.kind === 'value') return 'keep it, and add a value with a new record id'
+  if (part.kind !== 'table')
+    return `keep the ${part.kind}, and add one with a new record id${part.kind === 'event' ? ' (see upcast)' : ''}`
+  return version < latestVersion(part)
+    ? `migrations[${version}] must list the fields as they were stored`
+    : migrationAdvice(part.name, stored)
+}
+
 /** The migration to write for a table that has these fields now. */
 export function migrationAdvice(table: string, fields: FieldShapes): string {
   if (isFleetTable('members', table, fields) || isFleetTable('reported', table, fields))
@@ -108,10 +126,7 @@ function tableDifferences(name: string, was: TableShape, now: TableShape): strin
     return [`${name} has had ${counts}; a migration cannot be removed or rolled back once it has run`]
   }
   return before.flatMap((fields, version) => {
-    const advice =
-      version < after.length - 1
-        ? `migrations[${version}] must list the fields as they were stored`
-        : migrationAdvice(name, fields)
+    const advice = changeAdvice({ ...now, name }, version, fields)
     return fieldProblems(fields, after[version] as FieldShapes).map(
       ({ field, text }) => `${name}.${field} ${text}; ${advice}`,
     )

@@ -15,6 +15,11 @@ export function resolved(lazy: Schema): Schema {
   return (lazy as z.core.$ZodLazy)._zod.innerType
 }
 
+/** The class of a `z.instanceof()`. */
+export function classOf(schema: Schema): { readonly name: string } | undefined {
+  return schema._zod.bag['Class'] as { readonly name: string } | undefined
+}
+
 /** A nested schema, and its step in an error path if it has one. */
 export type Child = readonly [step: string | number | undefined, schema: Schema]
 

@@ -2,6 +2,7 @@ import { StoreError } from '../../errors.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { computedDefaultAdvice } from '../../schema/evolution/outline-changes.ts'
 import { isChangedDefault } from '../../schema/evolution/shape-changes.ts'
+import type { TypeTable } from '../../schema/packed/value-type.ts'
 
 /** What the log says about the definitions that wrote the data. */
 export interface RecordedSchema {
@@ -9,6 +10,8 @@ export interface RecordedSchema {
   readonly outline: Outline
   /** By record id and field: the fingerprint of the rules that the last writer enforced. */
   readonly rules: Rules
+  /** By place: the type that covers the stored packed values, and checksums of the last few types that wrote them. */
+  readonly packed: Readonly<Record<string, { readonly type: TypeTable; readonly writers: readonly string[] }>>
   /** Checksums of the last few definitions that wrote, oldest first. Returning to one of them is a rollback. */
   readonly writers: readonly string[]
   /** The checksum of a definition that has written although the stored rows have not passed its new rules. `rules` lacks those. */
@@ -20,26 +23,41 @@ export interface RecordedSchema {
 /** Fingerprints by record id, then by field. */
 export type Rules = Readonly<Record<string, Readonly<Record<string, string>>>>
 
+/** How many earlier definitions are recognized as a rollback. */
+const maxWriters = 16
+
+/** `writers` with `checksum` as the latest. */
+export function withWriter(writers: readonly string[], checksum: string): string[] {
+  return [...writers.filter((writer) => writer !== checksum), checksum].slice(-maxWriters)
+}
+
+/** The packed types are stored among the rules, because a leader of release 0.9 preserves unknown keys only there. */
+const packedKey = 'packed-1'
+
 /**
  * The text for the log. It is an outline with one more key, since releases that do not know it take it for the announcement
  * of a member.
  */
 export function encodeRecordedSchema({
   outline,
-  rules,
+  rules: byId,
+  packed,
   writers,
   unverified,
   masked,
 }: RecordedSchema): string {
+  const rules = Object.keys(packed).length === 0 ? byId : { ...byId, [packedKey]: packed }
   return JSON.stringify({ ...outline, recorded: { version: 1, rules, writers, unverified, masked } })
 }
 
 /** Also reads the plain outline of an announcement, which has no rules. */
 export function decodeRecordedSchema(text: string): RecordedSchema {
   const { recorded, ...outline } = JSON.parse(text) as { readonly recorded?: Omit<RecordedSchema, 'outline'> }
+  const { [packedKey]: packed = {}, ...rules } = recorded?.rules ?? {}
   return {
     outline,
-    rules: recorded?.rules ?? {},
+    rules,
+    packed: packed as unknown as RecordedSchema['packed'],
     writers: recorded?.writers ?? [],
     unverified: recorded?.unverified,
     masked: recorded?.masked,

@@ -12,6 +12,7 @@ import type { Compiled } from '../apply/compiled.ts'
 import type { State } from '../image/state.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
 import { DryRun } from './dry-run.ts'
+import { PackedTypes } from './packed-types.ts'
 import { PendingRows } from './pending-rows.ts'
 import {
   decodeRecordedSchema,
@@ -19,14 +20,13 @@ import {
   encodeRecordedSchema,
   type RecordedSchema,
   type Rules,
+  withWriter,
 } from './recorded-schema.ts'
-import { type PartChange, rulesOf, type Violation, violationsOf } from './stored-values.ts'
-
-/** How many earlier definitions are recognized as a rollback. */
-const maxWriters = 16
+import { contradictionsOf, type PartChange, rulesOf, type Violation, violationsOf } from './stored-values.ts'
 
 /** Compares a definition with the recorded schema, the text that the log has about the definitions that wrote to it. */
 export class SchemaCheck {
+  readonly packed: PackedTypes
   readonly #compiled: Compiled
   readonly #outline: Outline
   /** The slots of the tables that have migrations. */
@@ -40,6 +40,7 @@ export class SchemaCheck {
   constructor(compiled: Compiled, outline: Outline) {
     this.#compiled = compiled
     this.#outline = outline
+    this.packed = new PackedTypes(compiled.handlers, outline)
     this.#migrating = compiled.handlers
       .filter(({ shape }) => 'migrated' in shape)
       .map(({ slot }) => slot.index)
@@ -58,6 +59,17 @@ export class SchemaCheck {
     }
     if (problems.length > 0) throw definitionChanged(problems)
     this.#compatible = recorded
+  }
+
+  /**
+   * Checks what the types of the packed values alone can tell. Only a start does so: a running node cannot tell whether a wider
+   * type has replaced its own, if it never wrote.
+   *
+   * @throws STORE_DEFINITION_CHANGED
+   */
+  assertPackedTypes(recorded: string): void {
+    const problems = this.packed.problems(decodeRecordedSchema(recorded))
+    if (problems.length > 0) throw definitionChanged(problems)
   }
 
   /** The error to throw for a failed replay: STORE_DEFINITION_CHANGED if this definition differs where it failed, or else `cause`. */
@@ -86,11 +98,12 @@ export class SchemaCheck {
     isAnnounced = false,
   ): Generator<void, Violation | undefined, undefined> {
     if (recorded === undefined) return undefined
+    this.assertPackedTypes(recorded)
     const stored = decodeRecordedSchema(recorded)
-    const withoutRules = { ...stored, rules: {} }
+    const withoutRules = { ...stored, rules: {}, packed: {} }
     const isUnverified = stored.unverified === this.checksum
     const skipsRules = isRolling && !isUnverified && stored.writers.includes(this.checksum)
-    const violation = yield* firstOf(this.#violations(skipsRules ? withoutRules : stored, state))
+    const violation = yield* firstOf(this.#violations(skipsRules ? { ...stored, rules: {} } : stored, state))
     if (violation === undefined) return undefined
     const misfit =
       isAnnounced || isUnverified ? yield* firstOf(this.#violations(withoutRules, state)) : violation
@@ -115,6 +128,29 @@ export class SchemaCheck {
     yield* this.#violations({ ...stored, rules: Object.fromEntries(rules), outline: this.#outline }, state)
   }
 
+  /** Checks the packed values whose types are not recorded yet, and yields once for each: a warning for the first of each part. */
+  *contradictions(
+    recorded: string | undefined,
+    state: State,
+  ): Generator<string | undefined, void, undefined> {
+    const stored = decodeRecordedSchema(recorded ?? '{}')
+    for (const handler of this.#compiled.handlers) {
+      const { ids, index } = handler.slot
+      const image = state.images[index]
+      if (image === handler.empty || image instanceof PendingRows) continue
+      yield* contradictionsOf(handler, image, (field) =>
+        this.packed.isUnrecorded(ids.join('.'), field, stored),
+      )
+    }
+  }
+
+  /** The recorded schema of an image that is saved without a store. It has no rules, and is undefined without packed values. */
+  ofSavedImage(): string | undefined {
+    const empty = { outline: this.#outline, rules: {}, packed: {}, writers: [] }
+    const packed = this.packed.update(empty, true)
+    return Object.keys(packed).length === 0 ? undefined : encodeRecordedSchema({ ...empty, packed })
+  }
+
   /** Checks the snapshot of a store with the recorded schema against this definition. */
   dryRun(recorded: string): DryRun {
     const stored = decodeRecordedSchema(recorded)
@@ -133,10 +169,12 @@ export class SchemaCheck {
 
   /** Whether this definition wrote last, and the stored rows have passed its rules, so that {@link verify} reads none. */
   isCurrent(recorded: string | undefined): boolean {
-    const { outline, writers, unverified } = decodeRecordedSchema(recorded ?? '{}')
+    const stored = decodeRecordedSchema(recorded ?? '{}')
+    const { outline, writers, unverified } = stored
     return (
       writers.at(-1) === this.checksum &&
       unverified === undefined &&
+      this.packed.fits(stored) &&
       JSON.stringify(outline) === JSON.stringify(this.#outline)
     )
   }
@@ -185,15 +223,14 @@ export class SchemaCheck {
       outline[id] = begun.length === 0 ? first : { ...first, migrated: begun }
       rules[id] = stored.rules[id] ?? {}
     }
-    const writers = [...stored.writers.filter((writer) => writer !== own.checksum), own.checksum].slice(
-      -maxWriters,
-    )
+    const { merged } = reconcile(stored.outline, outline, () => false)
     const masks = this.#compiled.handlers.filter((handler) => 'erased' in handler && handler.erased)
     const masked = [...new Set([...(stored.masked ?? []), ...masks.map(({ slot }) => slot.ids.join('.'))])]
     const text = encodeRecordedSchema({
-      outline: reconcile(stored.outline, outline, () => false).merged,
+      outline: merged,
       rules,
-      writers,
+      packed: this.packed.update({ ...stored, outline: merged }, hasPassed),
+      writers: withWriter(stored.writers, own.checksum),
       unverified,
       masked: masked.length === 0 ? undefined : masked,
     })
@@ -211,14 +248,16 @@ export class SchemaCheck {
     }
   }
 
-  #changeOf({ slot }: PartHandler, { outline, rules, writers }: RecordedSchema): PartChange | undefined {
+  #changeOf({ slot }: PartHandler, stored: RecordedSchema): PartChange | undefined {
+    const { outline, rules, writers } = stored
     const id = slot.ids.join('.')
     const own = this.#ownRules()
     const was = outline[id]
     const before = rules[id]
     const hasChanged = (rule: string): boolean =>
       before !== undefined && before[rule] !== own.rules[id]?.[rule]
-    return was && { was, hasChanged, isRollback: writers.includes(own.checksum) }
+    const packedChanges: PartChange['packedChanges'] = (field) => this.packed.changesOf(id, field, stored)
+    return was && { was, hasChanged, packedChanges, isRollback: writers.includes(own.checksum) }
   }
 
   /** Which migrations have written nothing yet. */

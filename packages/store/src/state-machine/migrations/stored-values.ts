@@ -3,6 +3,8 @@ import type { Rows } from '../../schema/definition/rows.ts'
 import type { PartShape, Shape } from '../../schema/codecs/shape.ts'
 import { latestFields, migrationAdvice } from '../../schema/evolution/outline-changes.ts'
 import { changeOf, losesDefault } from '../../schema/evolution/shape-changes.ts'
+import type { TypeChange } from '../../schema/packed/type-changes.ts'
+import { type ValueCheck, valueCheckOf } from '../../schema/packed/value-check.ts'
 import { fingerprintOf } from '../../schema/zod/fingerprint.ts'
 import { violationOf } from '../../schema/zod/parse.ts'
 import { storedSchema } from '../../schema/zod/variants.ts'
@@ -36,6 +38,8 @@ export function rulesOf(handler: PartHandler): Record<string, string> {
 export interface PartChange {
   readonly was: PartShape
   readonly hasChanged: (rule: string) => boolean
+  /** The changes inside the packed values of the field at this position that stored values may not fit. */
+  readonly packedChanges: (field: number) => readonly TypeChange[]
   readonly isRollback: boolean
 }
 
@@ -97,7 +101,8 @@ export function valueProblem(handler: PartHandler, value: unknown, change: PartC
   if (part.kind !== 'value' || was === undefined || now === undefined) return undefined
   return prefixed(
     name,
-    validatorOf(part.schema as Schema, was, now, change.hasChanged(whole), change)?.(value),
+    validatorOf(part.schema as Schema, was, now, change.hasChanged(whole), change)?.(value) ??
+      packedCheckOf(part.schema as Schema, change.packedChanges(0))?.(value),
   )
 }
 
@@ -117,7 +122,9 @@ export function fieldCheckOf(
     const was = stored[i]?.[1]
     const validate =
       was && validatorOf(schema as Schema, was, codec.shape, change.hasChanged(String(i)), change)
-    return validate ? [(row: AnyRow) => prefixed(`.${name}`, validate(row[name]))] : []
+    return [validate, packedCheckOf(schema as Schema, change.packedChanges(i))].flatMap((check) =>
+      check ? [(row: AnyRow) => prefixed(`.${name}`, check(row[name]))] : [],
+    )
   })
   if (refinement !== undefined && change.hasChanged(whole)) checks.push((row) => violationOf(refinement, row))
   if (checks.length === 0) return undefined
@@ -137,6 +144,42 @@ function validatorOf(
   if (!isRollback && losesDefault(was, now)) return () => ` ${narrowing}`
   if (narrowing === undefined && !hasNewRules) return undefined
   return (value) => violationOf(storedSchema(schema), value)
+}
+
+function packedCheckOf(schema: Schema, changes: readonly TypeChange[]): ValueCheck | undefined {
+  if (changes.length === 0) return undefined
+  // After a narrowing, an unknown key is an optional field of the wider definition.
+  const isStrict = changes.some(({ isNarrowing }) => !isNarrowing)
+  return valueCheckOf(schema, isStrict)
+}
+
+/** Checks the chosen fields of a table or a value against their types. It yields once for each row, and ends with the first warning. */
+export function* contradictionsOf(
+  handler: PartHandler,
+  image: unknown,
+  isChosen: (field: number) => boolean,
+): Generator<string | undefined, void, undefined> {
+  const { name, part } = handler.slot
+  const consequence = 'An earlier definition wrote it, and readers get a packed value unchanged'
+  if (part.kind === 'value' && isChosen(0)) {
+    const problem = valueCheckOf(part.schema as Schema, false)(image)
+    yield problem && `${name}${problem}. ${consequence}; set the value again`
+  }
+  if (!(handler instanceof TableHandler)) return
+  const checks = handler.fields.fields
+    .filter((_, i) => isChosen(i))
+    .map((field) => [field.name, valueCheckOf(field.schema as Schema, false)] as const)
+  if (checks.length === 0) return
+  for (const row of image as Iterable<AnyRow>) {
+    for (const [field, check] of checks) {
+      const problem = check(row[field])
+      if (problem === undefined) continue
+      const advice = 'correct such rows, or append a migration whose fields describe both forms'
+      yield `${name}.${field}${problem} (in row ${JSON.stringify(handler.keyOf(row))}). ${consequence}; ${advice}`
+      return
+    }
+    yield undefined
+  }
 }
 
 function prefixed(prefix: string, problem: string | undefined): string | undefined {

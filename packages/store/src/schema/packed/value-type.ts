@@ -1,0 +1,229 @@
+import type { z } from 'zod'
+import { formerNamesOf } from '../definition/migration.ts'
+import { classOf, defOf, resolved, type Schema } from '../zod/walk.ts'
+
+/**
+ * The output type of a schema as plain data, without its refinements. The first entry is the type of the whole value. Types
+ * refer to entries by index, so that a recursive schema has a finite description.
+ */
+export type TypeTable = readonly (readonly Option[])[]
+
+/** An index into the {@link TypeTable}, or the options themselves if none of them is a container. */
+export type TypeRef = number | readonly string[]
+
+/**
+ * One alternative of a type. A string is a primitive (`number`), a literal (`number:1`), `any`, or `undeclared` for the output
+ * of a transform or of `z.custom()`.
+ */
+export type Option<Ref = TypeRef> = string | Container<Ref>
+
+/** A value that holds other values. A record is an object, and a tuple is an array whose fields are named by position. */
+export interface Container<Ref = TypeRef> {
+  readonly kind: 'object' | 'array' | 'set' | 'map'
+  readonly fields: readonly NamedField<Ref>[]
+  /** The type of the entries that `fields` does not name. */
+  readonly rest?: Ref | undefined
+  /** The type of the keys of a map. */
+  readonly key?: Ref | undefined
+  /** In a loose record, `rest` applies only to the keys that this schema accepts. A function, so that JSON omits it. */
+  readonly restKeys?: (() => Schema) | undefined
+}
+
+/** A field of a {@link Container}. */
+export interface NamedField<Ref = TypeRef> {
+  readonly name: string
+  readonly type: Ref
+  readonly formerNames?: readonly string[] | undefined
+  /** A default is stored with each value. The flag tells a definition that adds one from a rollback to a required field. */
+  readonly hasDefault?: true | undefined
+}
+
+/** The schemas that one value satisfies: several within an intersection. */
+type AllOf = readonly Schema[]
+
+/** Describes the outputs of a schema. It calls no default, transform or refinement. */
+export function typeTableOf(root: Schema): TypeTable {
+  const table: (readonly Option[])[] = []
+  const ids = new Map<Schema, number>()
+  const indexes = new Map<string, number>()
+  const refOf = (given: AllOf): TypeRef => {
+    const schemas = [...new Set(given)]
+    for (const schema of schemas) if (!ids.has(schema)) ids.set(schema, ids.size)
+    const id = schemas.map((schema) => ids.get(schema)).join()
+    const known = indexes.get(id)
+    if (known !== undefined) return known
+    const options = [...new Set(schemas.map((schema) => optionsOf(schema, [])).reduce(intersect))]
+    if (table.length > 0 && options.every((option) => typeof option === 'string')) return options
+    const index = table.push([]) - 1
+    indexes.set(id, index)
+    table[index] = options.map((option) => (typeof option === 'string' ? option : linked(option)))
+    return index
+  }
+  const linked = (container: Container<AllOf>): Container => ({
+    ...container,
+    fields: container.fields.map((field) => ({ ...field, type: refOf(field.type) })),
+    rest: container.rest && refOf(container.rest),
+    key: container.key && refOf(container.key),
+  })
+  refOf([root])
+  return table
+}
+
+/** The options of the type that `ref` stands for. */
+export function optionsAt(table: TypeTable, ref: TypeRef): readonly Option[] {
+  return typeof ref === 'number' ? table[ref]! : ref
+}
+
+/** The option that has only this primitive value. */
+export function literalOf(value: z.core.util.Primitive): string {
+  return value === null || value === undefined ? String(value) : `${typeof value}:${String(value)}`
+}
+
+/** An option without its contents or its literal value. */
+export function kindOf(option: Option<unknown>): string {
+  return typeof option === 'string' ? option.split(':', 1)[0]! : option.kind
+}
+
+/** Whether `wide` is no container, and has every value of `narrow`. */
+export function includes(wide: Option<unknown>, narrow: Option<unknown>): boolean {
+  if (wide === 'any') return narrow !== 'undefined'
+  if (wide === 'bytes' && narrow === 'buffer') return true
+  return wide === 'undeclared' || (typeof wide === 'string' && (wide === narrow || wide === kindOf(narrow)))
+}
+
+/** A type as messages show it. */
+export function typeName(options: readonly Option[]): string {
+  const names = options.map((option) =>
+    typeof option === 'string' ? option.replace(/^\w+:(.*)/s, '"$1"') : option.kind,
+  )
+  return [...new Set(names)].join(' | ') || 'never'
+}
+
+const classKinds = new Map<unknown, string>([
+  [Uint8Array, 'bytes'],
+  [Buffer, 'buffer'],
+  [Date, 'date'],
+  [Set, 'set'],
+  [Map, 'map'],
+])
+
+function optionsOf(schema: Schema, outer: readonly Schema[]): Option<AllOf>[] {
+  // A union that has itself as an option gains no values from that.
+  if (outer.includes(schema)) return []
+  const inner = (nested: Schema): Option<AllOf>[] => optionsOf(nested, [...outer, schema])
+  const def = defOf(schema)
+  switch (def.type) {
+    case 'string':
+    case 'number':
+    case 'boolean':
+    case 'bigint':
+    case 'date':
+    case 'null':
+    case 'undefined':
+      return [def.type]
+    case 'template_literal':
+      return ['string']
+    case 'nan':
+      return ['number']
+    case 'success':
+      return ['boolean']
+    case 'void':
+      return ['undefined']
+    case 'never':
+      return []
+    case 'literal':
+    case 'enum':
+      return [...schema._zod.values!].map(literalOf)
+    case 'any':
+    case 'unknown':
+      return ['any', 'undefined']
+    case 'optional':
+      return [...inner(def.innerType), 'undefined']
+    case 'nullable':
+      return [...inner(def.innerType), 'null']
+    case 'default':
+    case 'prefault':
+    case 'nonoptional':
+      return inner(def.innerType).filter((option) => option !== 'undefined')
+    case 'readonly':
+    case 'catch':
+      return inner(def.innerType)
+    case 'pipe':
+      return inner(def.out)
+    case 'lazy':
+      return inner(resolved(schema))
+    case 'union':
+      return def.options.flatMap(inner)
+    case 'intersection':
+      return intersect(inner(def.left), inner(def.right))
+    case 'array':
+      return [{ kind: 'array', fields: [], rest: [def.element] }]
+    case 'tuple':
+      return [{ kind: 'array', fields: Object.entries(def.items).map(fieldOf), rest: restOf(def.rest) }]
+    case 'set':
+      return [{ kind: 'set', fields: [], rest: [def.valueType] }]
+    case 'map':
+      return [{ kind: 'map', fields: [], rest: [def.valueType], key: [def.keyType] }]
+    case 'object':
+      return [{ kind: 'object', fields: Object.entries(def.shape).map(fieldOf), rest: restOf(def.catchall) }]
+    case 'record':
+      return [recordOf(def)]
+    default:
+      return [classKinds.get(classOf(schema)) ?? 'undeclared']
+  }
+}
+
+function fieldOf([name, schema]: readonly [string, Schema]): NamedField<AllOf> {
+  const formerNames = formerNamesOf(schema)
+  return {
+    name,
+    type: [schema],
+    formerNames: formerNames.length > 0 ? formerNames : undefined,
+    hasDefault: schema._zod.optin === 'defaulted' || undefined,
+  }
+}
+
+function restOf(schema: Schema | null | undefined): AllOf | undefined {
+  return schema && defOf(schema).type !== 'never' ? [schema] : undefined
+}
+
+function recordOf({ keyType, valueType, mode, partial }: z.core.$ZodRecordDef): Container<AllOf> {
+  // A record whose keys are an enum has every one of them, unless it is partial.
+  const names = partial === true ? [] : [...(keyType._zod.values ?? [])]
+  const fields = names.map((name) => fieldOf([String(name), valueType]))
+  if (mode === 'loose') return { kind: 'object', fields, rest: [valueType], restKeys: () => keyType }
+  return { kind: 'object', fields, rest: fields.length === 0 ? [valueType] : undefined }
+}
+
+function intersect(left: readonly Option<AllOf>[], right: readonly Option<AllOf>[]): Option<AllOf>[] {
+  return left.flatMap((one) =>
+    right.flatMap((other): Option<AllOf>[] => {
+      if (includes(one, other)) return [other]
+      if (includes(other, one)) return [one]
+      if (typeof one === 'string' || typeof other === 'string' || one.kind !== other.kind) return []
+      return [merged(one, other)]
+    }),
+  )
+}
+
+function merged(one: Container<AllOf>, other: Container<AllOf>): Container<AllOf> {
+  const byName = Map.groupBy([...one.fields, ...other.fields], ({ name }) => name)
+  // A side whose type applies to only some keys says nothing about the keys of the other side.
+  const limited = [one, other].find(({ restKeys }) => restKeys !== undefined)
+  return {
+    kind: one.kind,
+    fields: Array.from(byName, ([name, fields]) => ({
+      name,
+      type: fields.flatMap(({ type }) => type),
+      formerNames: both(fields[0]?.formerNames, fields[1]?.formerNames),
+      hasDefault: fields.some(({ hasDefault }) => hasDefault) || undefined,
+    })),
+    rest: limited?.rest ?? both(one.rest, other.rest),
+    key: both(one.key, other.key),
+    restKeys: limited?.restKeys,
+  }
+}
+
+function both<T>(one: readonly T[] | undefined, other: readonly T[] | undefined): readonly T[] | undefined {
+  return one && other ? [...one, ...other] : (one ?? other)
+}

@@ -1,0 +1,174 @@
+import { crc32 } from 'node:zlib'
+import type { Outline } from '../../schema/codecs/shape.ts'
+import { changeAdvice, latestFields, latestVersion } from '../../schema/evolution/outline-changes.ts'
+import { packedPlacesIn } from '../../schema/packed/packed-places.ts'
+import { type TypeChange, typeChangeOf } from '../../schema/packed/type-changes.ts'
+import type { TypeTable } from '../../schema/packed/value-type.ts'
+import type { Schema } from '../../schema/zod/walk.ts'
+import { DataHandler } from '../parts/data-handler.ts'
+import type { PartHandler } from '../parts/part-handler.ts'
+import { TableHandler } from '../parts/table-handler.ts'
+import { MigratingTableHandler } from './migrating-table-handler.ts'
+import { type RecordedSchema, withWriter } from './recorded-schema.ts'
+
+/** An outline whose parts also have the types of their packed values, by place. */
+type TypedOutline = Readonly<
+  Record<string, Outline[string] & { readonly packed?: Readonly<Record<string, TypeTable>> }>
+>
+
+/** A packed value of this definition. */
+interface Place {
+  /** The record id, the version and the positions, as in `10.3/0/2/1`. */
+  readonly key: string
+  readonly id: string
+  readonly version: number
+  /** The position of the field that holds it. */
+  readonly field: number
+  readonly name: string
+  readonly type: TypeTable
+  readonly checksum: string
+}
+
+/**
+ * Compares the types inside the packed values of a definition with the recorded ones.
+ *
+ * A packed value is read exactly as it was written, so only a widening is always safe. After any other change, the stored
+ * rows decide for a table or a value. Events are not at hand, so for them the types alone decide.
+ *
+ * The types are kept out of the engine's outline, which must stay equal to that of release 0.9: members compare outlines as
+ * text, and derived files are named by their checksum.
+ */
+export class PackedTypes {
+  readonly #outline: Outline
+  readonly #places: readonly Place[]
+
+  constructor(handlers: readonly PartHandler[], outline: Outline) {
+    this.#outline = outline
+    this.#places = handlers.flatMap(placesOf)
+  }
+
+  /** The outline with these types, for {@link differencesFrom}. */
+  get outline(): Outline {
+    const outline: Record<string, TypedOutline[string]> = { ...this.#outline }
+    for (const { id, key, type } of this.#places)
+      outline[id] = { ...outline[id]!, packed: { ...outline[id]!.packed, [key]: type } }
+    return outline
+  }
+
+  /** Identifies these types. Undefined if there are none. */
+  get checksum(): string | undefined {
+    return this.#places.map(({ checksum }) => checksum).join() || undefined
+  }
+
+  /** Every change since `older` that is not a widening. */
+  differencesFrom(older: TypedOutline): string[] {
+    return this.#places.flatMap((place) => {
+      const was = older[place.id]?.packed?.[place.key]
+      const change = was && typeChangeOf(was, place.type)
+      return change === undefined ? [] : [this.#describe(place, change)]
+    })
+  }
+
+  /** The changes that are refused whatever the rows hold: those of events, of folds, and of the fields that a migration reads. */
+  problems(stored: RecordedSchema): string[] {
+    return this.#places.flatMap((place) => {
+      const change = this.#hasRows(place) ? undefined : unsafeChange(place, stored)
+      if (change === undefined) return []
+      // A migration may leave out the fields that it drops.
+      if (this.#outline[place.id]!.kind === 'table' && change.onlyOmits) return []
+      return [this.#describe(place, change)]
+    })
+  }
+
+  /** The changes of a field of a table or of a value that its stored values must be checked for. */
+  changesOf(id: string, field: number, stored: RecordedSchema): TypeChange[] {
+    return this.#placesIn(id, field).flatMap((place) => unsafeChange(place, stored) ?? [])
+  }
+
+  /** Whether such a field was written without a record of its packed types. */
+  isUnrecorded(id: string, field: number, { outline, packed }: RecordedSchema): boolean {
+    if (outline[id] !== undefined && field >= latestFields(outline[id]).length) return false
+    return this.#placesIn(id, field).some(({ key }) => packed[key] === undefined)
+  }
+
+  /** Whether no recorded type calls for a refusal or for a check of the rows. */
+  fits(stored: RecordedSchema): boolean {
+    return this.#places.every((place) => unsafeChange(place, stored) === undefined)
+  }
+
+  /**
+   * What a leader with this definition records.
+   *
+   * @param stored - with the outline that the leader records
+   * @param hasPassed - whether the rows have passed the checks for {@link changesOf}
+   */
+  update(stored: RecordedSchema, hasPassed: boolean): RecordedSchema['packed'] {
+    const packed = { ...stored.packed }
+    for (const place of this.#places) {
+      const { key, id, version, type, checksum } = place
+      const written = latestVersion(stored.outline[id]!)
+      if (version < written) delete packed[key]
+      // A migration that has written nothing can still be corrected or withdrawn.
+      if (version !== written || version !== latestVersion(this.#outline[id]!)) continue
+      if (unsafeChange(place, stored) !== undefined && !(hasPassed && this.#hasRows(place))) continue
+      const was = packed[key] ?? { type, writers: [] }
+      // Events keep their wider type for good. Rows do until they have passed the narrower one.
+      const keepsType =
+        typeChangeOf(was.type, type)?.isNarrowing === true && unsafeChange(place, stored) === undefined
+      packed[key] = { type: keepsType ? was.type : type, writers: withWriter(was.writers, checksum) }
+    }
+    return packed
+  }
+
+  #placesIn(id: string, field: number): Place[] {
+    return this.#places.filter((place) => place.id === id && place.field === field && this.#hasRows(place))
+  }
+
+  #hasRows({ id, version }: Place): boolean {
+    const part = this.#outline[id]!
+    return (part.kind === 'table' || part.kind === 'value') && version === latestVersion(part)
+  }
+
+  #describe({ id, version, name }: Place, { problem }: TypeChange): string {
+    const advice = changeAdvice(this.#outline[id]!, version)
+    return `${name}${problem}, but a packed value is read as it was written; ${advice}`
+  }
+}
+
+/** The change from the recorded type, unless it is a widening, a rollback, or omits only optional fields and enum values. */
+function unsafeChange({ key, type, checksum }: Place, { packed }: RecordedSchema): TypeChange | undefined {
+  const was = packed[key]
+  if (was === undefined || was.writers.at(-1) === checksum) return undefined
+  const change = typeChangeOf(was.type, type)
+  if (change === undefined) return undefined
+  const { isNarrowing, onlyOmits } = change
+  const isAccepted = was.writers.includes(checksum) ? isNarrowing || onlyOmits : isNarrowing && onlyOmits
+  return isAccepted ? undefined : change
+}
+
+function placesOf(handler: PartHandler): Place[] {
+  const id = handler.slot.ids.join('.')
+  return fieldsByVersion(handler).flatMap((fields, version) =>
+    fields.flatMap(({ name, schema }, field) =>
+      packedPlacesIn(schema!).map(({ positions, path, type }) => {
+        const text = JSON.stringify(type)
+        return {
+          key: [id, version, field, ...positions].join('/'),
+          id,
+          version,
+          field,
+          name: `${handler.slot.name}${name && `.${name}`}${path}`,
+          type: JSON.parse(text) as TypeTable,
+          checksum: crc32(text).toString(36),
+        }
+      }),
+    ),
+  )
+}
+
+function fieldsByVersion(handler: PartHandler): (readonly { name: string; schema?: Schema }[])[] {
+  const { part } = handler.slot
+  if (part.kind === 'value') return [[{ name: '', schema: part.schema as Schema }]]
+  if (handler instanceof MigratingTableHandler) return handler.versions.map(({ fields }) => fields.fields)
+  return handler instanceof TableHandler || handler instanceof DataHandler ? [handler.fields.fields] : []
+}

@@ -1,0 +1,30 @@
+import { z } from 'zod'
+import { command, event, openStore, table } from '../../src/index.ts'
+import type { Any } from '../../src/schema/definition/any.ts'
+import type { Reopen } from './versions.ts'
+
+/** The kinds of part that {@link holding} makes. */
+export type Kind = 'table' | 'event'
+
+/** A definition whose part `r` has the field `v`, and whose command `put` writes it. */
+export function holding(kind: Kind, v: z.ZodType, options: Any = {}, id = 1): Any {
+  if (kind === 'event') {
+    const r = event(id, { v }, options)
+    return { r, put: command({ r }, { v }, (tx, input) => tx.r(input)) }
+  }
+  const r = table(id, { id: z.int(), v }, { ...(options as object), key: 'id' })
+  return { r, put: command({ r }, { v }, (tx, input) => tx.r.set({ id: tx.r.size, ...input })) }
+}
+
+/** Opens a definition of {@link holding}. */
+export async function open(definition: Any, place: Reopen, options: object = {}): Promise<Any> {
+  return openStore(definition, { ...(await place()), ...options })
+}
+
+/** Copies of the stored values of `v`, oldest first. */
+export async function valuesIn(store: Any): Promise<unknown[]> {
+  const values: unknown[] = []
+  if (store.image.r === undefined) for await (const { record } of store.history()) values.push(record.data.v)
+  else for (const row of store.image.r) values.push(row.v)
+  return structuredClone(values)
+}
