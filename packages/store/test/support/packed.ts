@@ -1,3 +1,4 @@
+import { silentLogger } from '@quorate/base'
 import { z } from 'zod'
 import { command, event, openStore, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
@@ -18,7 +19,7 @@ export function holding(kind: Kind, v: z.ZodType, options: Any = {}, id = 1): An
 
 /** Opens a definition of {@link holding}. */
 export async function open(definition: Any, place: Reopen, options: object = {}): Promise<Any> {
-  return openStore(definition, { ...(await place()), ...options })
+  return openStore(definition, { logger: silentLogger, ...(await place()), ...options })
 }
 
 /** Copies of the stored values of `v`, oldest first. */
