@@ -14,6 +14,13 @@ const mistake = `import { openStore } from '@quorate/store'
 await openStore({}, { path: './data', history: 'forever' })
 `
 
+/** The declarations of these values can name only the types that an entry point exports. */
+const exporting = `import { controller, defineController } from '@quorate/controller'
+import { openStore, outline, upcast } from '@quorate/store'
+export const store = await openStore(controller, { path: './data' })
+export const values = { definition: defineController(), outline: outline({}), upcast: upcast(1, {}, () => 1) }
+`
+
 /**
  * Installs every package into a new project, and compiles their entry points for ES2022, with their declarations checked against
  * version `types` of `@types/node`.
@@ -27,7 +34,7 @@ export function checkOldestTypeScript(
   types: string,
 ): string {
   const ours = Object.fromEntries(packed.map(({ name, filename }) => [name, `file:${filename}`]))
-  emptyProject(directory, { ...ours, '@types/node': types, typescript: oldestTypeScript }, packed)
+  emptyProject(directory, { ...ours, '@types/node': types, typescript: oldestTypeScript, zod: '4' }, packed)
   const entryPoints = packed.flatMap(({ name, manifest }) =>
     Object.keys(manifest.exports)
       .filter((subpath) => !/\/(bin|package\.json)$/.test(subpath))
@@ -35,7 +42,8 @@ export function checkOldestTypeScript(
   )
   const compile = (source: string): string => {
     writeFileSync(join(directory, 'program.ts'), source)
-    const options = '--strict --target es2022 --module nodenext --skipLibCheck false --noEmit program.ts'
+    const options =
+      '--strict --target es2022 --module nodenext --skipLibCheck false --declaration --noEmit program.ts'
     const tsc = ['node_modules/typescript/bin/tsc', ...options.split(' ')]
     const { status, stdout, stderr } = spawnSync(process.execPath, tsc, { cwd: directory, encoding: 'utf8' })
     return status === 0 ? '' : `tsc ended with ${status}\n${stdout}${stderr}`
@@ -43,6 +51,8 @@ export function checkOldestTypeScript(
 
   const errors = compile(entryPoints.map((one, index) => `export * as m${index} from '${one}'`).join('\n'))
   if (errors !== '') throw new Error(errors)
+  const unnamed = compile(exporting)
+  if (unnamed !== '') throw new Error(unnamed)
   const explained = compile(mistake)
   if (!explained.includes('"permanent"') || explained.includes('fold'))
     throw new Error(`a wrong option of openStore is not explained against its current form: ${explained}`)

@@ -19,6 +19,7 @@ export type {
   EventQuery,
   EventType,
   StoredEvent,
+  Upcast,
 } from './schema/definition/events.ts'
 export type { EventsOptions, EventStreams, SubscribeOptions } from './client/events/event-streams.ts'
 export type {
@@ -126,7 +127,7 @@ export type {
 } from './backends/shared/shared-log.ts'
 export { incompatibilities, outline } from './api/outline.ts'
 export type { JsonOutline } from './api/outline.ts'
-export type { Outline } from './schema/codecs/shape.ts'
+export type { Outline, PartShape } from './schema/codecs/shape.ts'
 export { storeEvents } from './node/metrics/events.ts'
 export type { StoreEvent, StoreEvents } from './node/metrics/events.ts'
 export { openTelemetryTraces } from './node/metrics/open-telemetry.ts'

@@ -31,7 +31,7 @@ export interface Outcome<D, Answer> {
 
 /** Every command, by name. */
 export type When<D, Root = D> = {
-  readonly [Name in Runnable<D>]: D[Name] extends Command<Any, infer I, infer Answer>
+  readonly [Name in keyof Pick<D, Runnable<D>>]: D[Name] extends Command<Any, infer I, infer Answer>
     ? (...input: Input<I>) => Outcome<Root, Answer>
     : D[Name] extends Scope<infer Inner>
       ? When<Inner, Root>

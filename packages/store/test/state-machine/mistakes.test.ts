@@ -51,6 +51,10 @@ export async function neverCalled(): Promise<void> {
   // Booleans are no keys.
   // @ts-expect-error Type '"enabled"' is not assignable to type '"name" | readonly "name"[]'.
   table(3, { name: z.string(), enabled: z.boolean() }, { key: 'enabled' })
+  // @ts-expect-error a key must be a string or a number, and not optional
+  table(3, { name: z.string().optional() }, { key: 'name' })
+  // @ts-expect-error a key must not be optional or nullable
+  table(3, { id: z.int(), name: z.string().optional() }, { key: ['id', 'name'] })
 
   // @ts-expect-error Property 'remov' does not exist on type 'Execute<...>'. Did you mean 'remove'?
   await store.execute.remov({ name: 'dark' })
@@ -59,7 +63,7 @@ export async function neverCalled(): Promise<void> {
   // @ts-expect-error Expected 1-2 arguments, but got 0.
   await store.execute.remove()
 
-  // @ts-expect-error Type 'Promise<number>' is not assignable to type 'void | Synchronous'.
+  // @ts-expect-error Type 'Promise<number>' is not assignable to type 'void | Synchronous'. ... this function must not be async
   command({ flags }, {}, async (tx) => tx.flags.size)
   // @ts-expect-error Type 'number | Refusal<"unknown", { name: string; }>' is not assignable to type 'number'.
   const left: number = await store.attempt.remove({ name: 'dark' })

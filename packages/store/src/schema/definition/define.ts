@@ -21,7 +21,7 @@ import type {
   Uses,
   Value,
 } from './parts.ts'
-import { declared, type Fields, type FieldsOrObject } from './fields.ts'
+import { type AnyFields, type AnySchema, declared, type FieldsOrObject } from './fields.ts'
 import type { EventOptions, Indexed } from './events.ts'
 import type { Migration } from './migration.ts'
 import type { Rows } from './rows.ts'
@@ -38,6 +38,13 @@ const tableOptions: ReadonlySet<string> = new Set([
   'writes',
 ])
 
+/** Has the compiler's message state the rule for keys, if a table has an optional field or none that can be a key. */
+type KeyRule<F extends AnyFields> = [KeyField<F>] extends [never]
+  ? 'a key must be a string or a number, and not optional'
+  : [Extract<z.output<F[keyof F]>, null | undefined>] extends [never]
+    ? never
+    : string & { 'a key must not be optional or nullable': never }
+
 /**
  * A table: rows by key. `id` identifies its records in the log, and must never be reused.
  *
@@ -47,8 +54,8 @@ const tableOptions: ReadonlySet<string> = new Set([
  */
 export function table<
   const Id extends number,
-  F extends Fields,
-  const K extends KeyField<F> | readonly KeyField<F>[],
+  F extends AnyFields,
+  const K extends KeyField<F> | KeyRule<F> | readonly (KeyField<F> | KeyRule<F>)[],
   Own extends Rows<KeyOf<F, K>, Row<F>> | undefined = undefined,
   const Index extends IndexField<F> | KeyField<F> | readonly (IndexField<F> | KeyField<F>)[] = never,
   const Unique extends IndexField<F> | readonly IndexField<F>[] = never,
@@ -101,7 +108,7 @@ export function table<
 }
 
 /** Declares a single value: `value(2, z.int(), 0)`. It is `initial` until a record sets it. */
-export function value<T extends z.ZodType, Writes extends 'output' | undefined = undefined>(
+export function value<T extends AnySchema, Writes extends 'output' | undefined = undefined>(
   id: number,
   schema: T,
   initial: z.output<T>,
@@ -120,7 +127,7 @@ export function value<T extends z.ZodType, Writes extends 'output' | undefined =
  */
 export function event<
   const Id extends number,
-  F extends Fields,
+  F extends AnyFields,
   Writes extends 'output' | undefined = undefined,
 >(
   id: Id,
@@ -147,7 +154,7 @@ export function event<
 }
 
 /** Declares a custom image with its own fold function, for data that does not fit a table. */
-export function fold<F extends Fields, Own, Writes extends 'output' | undefined = undefined>(
+export function fold<F extends AnyFields, Own, Writes extends 'output' | undefined = undefined>(
   id: number,
   fields: FieldsOrObject<F>,
   how: FoldSteps<F, Own>,

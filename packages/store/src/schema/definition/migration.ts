@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { defOf, type Schema } from '../zod/walk.ts'
-import { type Declared, declared, type Fields, type FieldsOrObject } from './fields.ts'
+import { type AnyFields, type AnySchema, type Declared, declared, type FieldsOrObject } from './fields.ts'
 import type { Any } from './any.ts'
 import type { NewRow, Row } from './row-types.ts'
 import { givenWrites, type WritesOption } from './writes.ts'
@@ -30,7 +30,7 @@ export interface Migration extends Declared {
  * With `{ writes: 'output' }` as the last argument, both functions return stored values, and only `asInput` runs a transform. A
  * migration does not inherit that option from its table. docs/reference/migrations.md has the details.
  */
-export function migration<F extends Fields>(
+export function migration<F extends AnyFields>(
   from: FieldsOrObject<F>,
   up: (row: Row<F>) => Readonly<Record<string, unknown>> | null,
   down?: ((row: Any) => NewRow<F> | Row<F>) | WritesOption,
@@ -56,7 +56,7 @@ const formerNames = new WeakMap<Schema, readonly string[]>()
  *
  *     table(1, { id: z.string(), blocked: renamedFrom('banned', z.boolean()) }, { key: 'id' })
  */
-export function renamedFrom<T extends z.ZodType>(name: string, schema: T): T {
+export function renamedFrom<T extends AnySchema>(name: string, schema: T): T {
   // A copy, so that other uses of `schema` do not get the name.
   const copy = z.core.clone(schema)
   Object.assign(copy._zod.bag, schema._zod.bag)
