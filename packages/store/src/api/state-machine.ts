@@ -1,6 +1,7 @@
 import { systemClock } from '@quorate/base'
 import { Sessions } from '../node/replica/sessions.ts'
 import { writeReplicated } from '../node/replica/snapshot.ts'
+import { recordedSchemaId } from '../protocol/announcements.ts'
 import type { Complete, Definition, Image, RecordOf, RowChanges } from '../schema/definition/parts.ts'
 import { engineOf } from '../state-machine/engine.ts'
 import { encodeBackup } from './backup/backup-format.ts'
@@ -55,9 +56,10 @@ export function stateMachineOf<D extends Definition>(definition: D & Complete<D>
     async save(image, to) {
       const state = own.whole(image, 'save')
       const header = { offset: state.offset, createdAtMs: systemClock.wallTime(), outline: engine.outline }
+      const recorded = engine.schema.ofSavedImage()
       const noStore = {
         last: { id: 0, now: 0 },
-        memberSchemas: new Map(),
+        memberSchemas: new Map(recorded === undefined ? [] : [[recordedSchemaId, recorded]]),
         sessions: Sessions.restore<Uint8Array>([], 0),
         unfinished: [],
       }
