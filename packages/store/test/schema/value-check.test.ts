@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { ByteReader } from '../../src/schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../src/schema/bytes/byte-writer.ts'

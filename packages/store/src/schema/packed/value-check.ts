@@ -45,12 +45,13 @@ class CheckBuilder {
     const simple = new Set(options.filter((option) => typeof option === 'string'))
     if (simple.has('bytes')) simple.add('buffer')
     if (simple.has('undeclared')) simple.add('any').add('undefined')
+    const takesAny = simple.has('any')
     const containers: { readonly container: Container; readonly check: ValueCheck }[] = []
     const checkType: ValueCheck = (value) => {
       const kind = kindOfValue(value)
-      if (simple.has(kind)) return undefined
+      if (simple.size > 0 && simple.has(kind)) return undefined
       if (value === undefined) return ' is missing'
-      if (simple.has('any')) return undefined
+      if (takesAny) return undefined
       if (typeof value !== 'object' && simple.has(literalOf(value as string))) return undefined
       let problems: string[] | undefined
       for (const { container, check } of containers) {
@@ -66,6 +67,7 @@ class CheckBuilder {
       )
       return problems[scores.indexOf(Math.max(...scores))]
     }
+    if (typeof ref !== 'number') return withShortcut(ref, checkType)
     this.#built.set(ref, checkType)
     for (const container of options)
       if (typeof container !== 'string') containers.push({ container, check: this.#ofContainer(container) })
@@ -101,7 +103,12 @@ class CheckBuilder {
     const check = this.ofType(type)
     const former = formerNames.filter((each) => this.#isStrict || !names.has(each))
     const needsKey = this.#isStrict && !optionsAt(this.#table, type).includes('undefined')
+    const isSimple = former.length === 0 && !needsKey && !(name in Object.prototype)
     return (value) => {
+      if (isSimple) {
+        const problem = check((value as Entries)[name])
+        return problem && `.${name}${problem}`
+      }
       for (const each of former)
         if (Object.hasOwn(value as Entries, each)) return `.${name} is stored under its former name ${each}`
       const hasKey = Object.hasOwn(value as Entries, name)
@@ -131,6 +138,14 @@ class CheckBuilder {
   }
 }
 
+/** Accepts the most common values without `check`, because every event that is read comes this way. */
+function withShortcut(options: readonly string[], check: ValueCheck): ValueCheck {
+  if (options.includes('string')) return (value) => (typeof value === 'string' ? undefined : check(value))
+  if (options.includes('number')) return (value) => (typeof value === 'number' ? undefined : check(value))
+  const texts = new Set<unknown>(options.flatMap((option) => /^string:(.*)/s.exec(option)?.[1] ?? []))
+  return texts.size === 0 ? check : (value) => (texts.has(value) ? undefined : check(value))
+}
+
 function firstProblem(step: string, items: Iterable<unknown>, check: ValueCheck): string | undefined {
   for (const item of items) {
     const problem = check(item)
@@ -142,10 +157,11 @@ function firstProblem(step: string, items: Iterable<unknown>, check: ValueCheck)
 function kindOfValue(value: unknown): string {
   if (typeof value !== 'object') return typeof value
   if (value === null) return 'null'
-  if (Object.getPrototypeOf(value) === Object.prototype) return 'object'
+  if (value.constructor === Object) return 'object'
   if (Array.isArray(value)) return 'array'
   if (isInstance(value, Map)) return 'map'
   if (isInstance(value, Set)) return 'set'
   if (isInstance(value, Date)) return 'date'
+  if (!ArrayBuffer.isView(value)) return 'object'
   return Buffer.isBuffer(value) ? 'buffer' : 'bytes'
 }
