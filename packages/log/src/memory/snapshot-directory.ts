@@ -7,6 +7,8 @@ import { snapshotName } from '../snapshots/snapshot-name.ts'
 interface StoredFile {
   readonly bytes: Buffer
   readonly syncedBytes: number
+  /** The buffer that begins with `bytes`, if appends may fill the rest of it. */
+  readonly room?: Buffer
 }
 
 /**
@@ -106,13 +108,12 @@ export class MemorySnapshotDirectory {
     return {
       append: async (bytes) => {
         changing()
-        const file = this.#get(name)
-        this.#set(name, { ...file, bytes: Buffer.concat([file.bytes, bytes]) })
+        this.#set(name, appended(this.#get(name), bytes))
       },
       sync: async () => {
         changing()
-        const { bytes } = this.#get(name)
-        this.#set(name, { bytes, syncedBytes: bytes.length })
+        const file = this.#get(name)
+        this.#set(name, { ...file, syncedBytes: file.bytes.length })
       },
       close: () => Promise.resolve(),
     }
@@ -134,6 +135,14 @@ export class MemorySnapshotDirectory {
     const bytes = change(Buffer.from(this.#get(name).bytes))
     this.#set(name, { bytes, syncedBytes: bytes.length })
   }
+}
+
+/** `file` with `added` at its end. Its buffer grows by a factor, so the cost of writing a file is linear in its size. */
+function appended({ bytes, syncedBytes, room = bytes }: StoredFile, added: Uint8Array): StoredFile {
+  const length = bytes.length + added.length
+  const target = length <= room.length ? room : Buffer.concat([bytes], Math.ceil(1.2 * length))
+  target.set(added, bytes.length)
+  return { bytes: target.subarray(0, length), syncedBytes, room: target }
 }
 
 /** Creates an empty in-memory directory. */
