@@ -7,7 +7,9 @@ import { Reclaimer } from './housekeeping/reclaimer.ts'
 import type { ReclaimPolicy } from './housekeeping/choose-segments.ts'
 import type { Metrics } from './metrics.ts'
 import { HighWater } from './recovery/high-water.ts'
+import { outdatedError } from './refusals.ts'
 import type { VerifyTables } from './scrub/scrub-tables.ts'
+import type { Opener } from './sharing/opener.ts'
 import type { LogObserver } from './volume/stored-log.ts'
 import type { Volume } from './volume/volume.ts'
 import { EncodeBuffers } from './writing/encode-buffers.ts'
@@ -43,6 +45,7 @@ export class Engine {
   readonly watchers = new Set<{ written(plan: WritePlan): void; failed(failure: Error): void }>()
   readonly #options: EngineOptions
   readonly #disk: VolumeDisk
+  readonly #opener: Opener | undefined
   readonly #highWater: HighWater | undefined
   readonly #reclaimer: Reclaimer
   readonly #housekeeping: Housekeeping
@@ -54,12 +57,16 @@ export class Engine {
   #cancelReclaim: (() => void) | undefined
   #closing: Promise<void> | undefined
 
-  /** @param highWaterPath Given if the database is the log's own LevelDB. */
+  /**
+   * @param highWaterPath Given if the database is the log's own LevelDB.
+   * @param opener Given if it is the caller's.
+   */
   constructor(
     volume: Volume,
     options: EngineOptions,
     admission: Admission | undefined,
     highWaterPath: string | undefined,
+    opener: Opener | undefined,
   ) {
     const { clock, metrics } = options
     const isOwn = highWaterPath !== undefined
@@ -67,11 +74,13 @@ export class Engine {
     this.position = volume.sequence - 1
     this.#options = options
     this.#admission = admission
-    const disk = (this.#disk = new VolumeDisk(volume, { ownsMemtable: isOwn }))
+    this.#opener = opener
+    const disk = (this.#disk = new VolumeDisk(volume, { ownsMemtable: isOwn, opener }))
     this.#highWater = isOwn ? this.#openHighWater(highWaterPath) : undefined
     const writer = (this.writer = new GroupWriter({
       volume,
       disk,
+      opener,
       limits: options,
       // LevelDB copies what it is given; a caller's database may keep it.
       buffers: new EncodeBuffers({ isReused: isOwn }),
@@ -98,6 +107,24 @@ export class Engine {
       reclaim: () => this.#reclaim(policies.periodic),
       onError: (error) => this.report(error),
     })
+  }
+
+  /** It has failed, or another opener has outdated it. */
+  get refusesWrites(): boolean {
+    return this.writer.failure !== undefined || this.#opener?.isOutdated === true
+  }
+
+  /**
+   * Call it when a chunk is missing, because another opener may have moved or dropped it. The logs then get new revisions.
+   *
+   * @throws LOG_FAILED (this opener is outdated), LOG_CORRUPT, LOG_IO
+   */
+  async catchUp(): Promise<void> {
+    const opener = this.#opener
+    if (opener === undefined || opener.isCurrent) return
+    if (this.writer.failure !== undefined) throw this.writer.failure
+    if (!(await opener.lock(this.volume))) throw outdatedError()
+    opener.unlock()
   }
 
   /** Frees the space of dropped data now. @throws LOG_DISK_FULL, LOG_CORRUPT, LOG_FAILED, LOG_IO */
@@ -137,13 +164,16 @@ export class Engine {
     await Promise.all([this.#housekeeping.stop(), this.#reclaimer.stop(), this.#highWater?.stop()])
     await writer.close()
     const needsMark = this.#highWater?.isDirty === true
-    if (writer.failure === undefined && (volume.segmentBytes > 0 || needsMark)) {
+    const needsSummary = writer.failure === undefined && (volume.segmentBytes > 0 || needsMark)
+    const opener = this.#opener
+    if (needsSummary && (opener === undefined || (opener.hasWritten && opener.tryLock()))) {
       if (needsMark) volume.mark += 1
       const isLarge = volume.segmentBytes > maxUnflushedBytes
       // All data is durable without the summary: the next opening replays the segment.
       await (isLarge ? this.#disk.seal() : this.#disk.write([volume.putSummary()])).catch((cause: unknown) =>
         this.report(new LogError('LOG_IO', 'cannot write the last segment summary', {}, { cause })),
       )
+      opener?.unlock()
     }
     await this.#disk.flushed()
     if (needsMark && writer.failure === undefined && this.#disk.failure === undefined)

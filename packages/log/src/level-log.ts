@@ -200,7 +200,7 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
     if (limits.retentionBytes === undefined && limits.retentionMs === undefined) return
     if (endOffset !== this.#idle.endOffset) this.#idle = { endOffset, sinceMs: clock.now() }
     const offset = retentionOffset(this.segments, limits, clock.wallTime(), clock.now() - this.#idle.sinceMs)
-    if (offset !== undefined) await this.deleteBefore(offset)
+    if (offset !== undefined) await this.#submit(requests.retentionRequest(offset))
   }
 
   written(before: LogState, truncateTo: Offset | undefined): void {
@@ -255,6 +255,7 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
         // A new start keeps the run. It changes no batch that was read, and may happen with every write.
         if (this.stored.revision === revision || this.stored.state.run === state.run) return result
       } catch (error) {
+        if (error instanceof LogError && error.code === 'LOG_CORRUPT') await this.#parts.engine?.catchUp()
         if (this.stored.revision === revision) throw error
       }
     }

@@ -2,10 +2,18 @@ import { LogError } from './errors.ts'
 import type { RecoveryReport } from './recovery-report.ts'
 
 /** For the write that failed, for those that waited for it, and for all that come later. */
-export function failedError(cause: unknown): LogError {
+export function failedError(cause: unknown, isCallersDatabase: boolean = false): LogError {
   const message =
     'a write failed and the log accepts no more: reopen it to find out whether the writes in flight were stored'
-  return new LogError('LOG_FAILED', message, {}, { cause })
+  const advice = isCallersDatabase ? '. Close and reopen its database first' : ''
+  return new LogError('LOG_FAILED', message + advice, {}, { cause })
+}
+
+/** The error of an opener that has missed a write of another opener in the same database. */
+export function outdatedError(): LogError {
+  const message =
+    'another opener has changed this log in the same database: close this one, and open the log again'
+  return new LogError('LOG_FAILED', message, { outdated: true })
 }
 
 /** The error for any call after `close`. */

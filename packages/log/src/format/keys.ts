@@ -23,6 +23,9 @@ export const volumeLog = 0xffff_ffff
 /** The `end` of records in run 0: three for each log, and two for the volume. */
 export const slot = { entry: 0, hardState: 1, checkpoint: 2, mark: 3, summary: 4 } as const
 
+/** Sorts after every key of a volume. */
+export const beyondAll: Uint8Array = Uint8Array.of(0xff, 0xff)
+
 const addressBytes = 20
 const two32 = 2 ** 32
 

@@ -1,10 +1,11 @@
-import { readKeys, readValue, writeSynced } from '../database.ts'
+import { readKeys, readValue } from '../database.ts'
 import type { LogDatabase, Operation } from '../database.ts'
 import type { Admission } from '../disk/disk-space.ts'
 import { LogError } from '../errors.ts'
 import { formatOperation } from '../format/format.ts'
 import type { KeyBounds, Scope } from '../format/keys.ts'
 import type { MigrationProgress } from '../options.ts'
+import { rootOf } from '../sharing/root-database.ts'
 import type { Extent } from '../storage/extent.ts'
 import { stateOf } from '../storage/log-state.ts'
 import { Volume } from '../volume/volume.ts'
@@ -134,7 +135,7 @@ async function erase(
   let isChanged = false
   const flush = async (): Promise<void> => {
     if (keys.length === 0) return
-    await writeSynced(
+    await rootOf(database).write(
       database,
       keys.map((key) => ({ type: 'del', key })),
     )

@@ -256,13 +256,15 @@ export class Reclaimer {
       volume.sealed.delete(segment)
       volume.chunkCounts.delete(segment)
     }
-    volume.dropping = [...segments]
+    // A reload may have added the segments that another opener retired.
+    volume.dropping = [...new Set([...volume.dropping, ...segments])].toSorted((a, b) => a - b)
     await disk.seal()
   }
 
   /** Deletes the keys of retired segments. Tombstones get memtables of their own, or LevelDB would rewrite live tables. */
   async #erase(): Promise<void> {
     const { volume } = this.#parts
+    const erased = new Set(volume.dropping)
     for (const { first, count } of rangesOf(volume.dropping)) {
       const range = volume.keys.segments(first, first + count - 1)
       let compaction: { readonly done: Promise<void> } | undefined
@@ -276,7 +278,7 @@ export class Reclaimer {
       // LevelDB chooses the deepest level when a compaction starts. A table that it moves lower at that moment would stay for good.
       await (await this.#delete([], range))!.done
     }
-    volume.dropping = []
+    volume.dropping = volume.dropping.filter((segment) => !erased.has(segment))
   }
 
   /** Deletes `keys`, and then starts the compaction of `range` if it is given. */

@@ -48,6 +48,7 @@ export async function openMember(storage: Storage, name: string, options: Member
     for (let revision; revision !== stored.revision;) {
       revision = stored.revision
       findings = await checkEnds(source, stored.state)
+      if (findings.length > 0) await engine?.catchUp()
     }
   if (findings.length === 0)
     return new LevelLog({ ...options, stored, source, engine, recovery, verifyTables })

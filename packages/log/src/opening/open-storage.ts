@@ -9,8 +9,10 @@ import type { DiskSpace, MigrationProgress } from '../options.ts'
 import { nothingAudited } from '../recovery-report.ts'
 import type { RecoveryReport } from '../recovery-report.ts'
 import type { VerifyTables } from '../scrub/scrub-tables.ts'
+import { Opener } from '../sharing/opener.ts'
+import { rootOf } from '../sharing/root-database.ts'
 import { loadContents, locate } from './contents.ts'
-import type { Contents } from './contents.ts'
+import type { Contents, Location } from './contents.ts'
 import { openDirectory } from './directory.ts'
 import { Engine } from '../engine.ts'
 import type { EngineOptions } from '../engine.ts'
@@ -69,15 +71,42 @@ export async function openStorage(name: Scope, options: StorageOptions): Promise
   const { path, database, readOnly } = options
   if (database === undefined) return start(await openDirectory(path!, { ...options, name }), name, options)
   await ready(database)
-  const open = async (): Promise<Storage> => start(await openCallers(database, name, readOnly), name, options)
   const location = await locate(database, name)
-  return readOnly || location === undefined || location.scope !== undefined
-    ? open()
-    : openShared(database, open)
+  if (location === undefined) return start(callersDatabase(database, undefined, readOnly), name, options)
+  const open = (): Promise<Storage> => openCallers(database, name, location, options)
+  return readOnly || location.scope !== undefined ? open() : openShared(database, open)
 }
 
-async function openCallers(database: LogDatabase, name: Scope, readOnly: boolean): Promise<OpenedDatabase> {
-  const contents = await loadContents(database, name, readOnly)
+async function openCallers(
+  database: LogDatabase,
+  name: Scope,
+  { scope, format }: Location,
+  options: StorageOptions,
+): Promise<Storage> {
+  const { readOnly } = options
+  if (!readOnly) await rootOf(database).settle()
+  const opener = new Opener(database, scope)
+  const open = async (): Promise<Storage> => {
+    const contents = await loadContents(database, name, readOnly)
+    return start(callersDatabase(database, contents, readOnly), name, options, opener)
+  }
+  try {
+    // A second migration would erase the result of the first.
+    let storage = await (format === 1 ? opener.exclusive(open) : open())
+    // Segments that another opener freed during the loading look like damage.
+    if (storage.recovery.state === 'damaged' && !opener.isCurrent) storage = await opener.exclusive(open)
+    return { ...storage, release: () => storage.release().finally(() => opener.close()) }
+  } catch (error) {
+    opener.close()
+    throw error
+  }
+}
+
+function callersDatabase(
+  database: LogDatabase,
+  contents: Contents | undefined,
+  readOnly: boolean,
+): OpenedDatabase {
   const findings = contents?.findings ?? []
   return {
     database,
@@ -92,7 +121,7 @@ async function openCallers(database: LogDatabase, name: Scope, readOnly: boolean
 async function openShared(database: LogDatabase, open: () => Promise<Storage>): Promise<Storage> {
   while (sharedSets.get(database)?.closing !== undefined) await sharedSets.get(database)?.closing
   const known = sharedSets.get(database)
-  const isUsable = known !== undefined && known.engine?.writer.failure === undefined
+  const isUsable = known !== undefined && known.engine?.refusesWrites !== true
   const shared: SharedSet = isUsable ? known : { opening: open(), users: 0 }
   const forget = (): void => void (sharedSets.get(database) === shared && sharedSets.delete(database))
   sharedSets.set(database, shared)
@@ -112,7 +141,12 @@ async function openShared(database: LogDatabase, open: () => Promise<Storage>): 
   return { ...storage, release }
 }
 
-async function start(opened: OpenedDatabase, name: Scope, options: StorageOptions): Promise<Storage> {
+async function start(
+  opened: OpenedDatabase,
+  name: Scope,
+  options: StorageOptions,
+  opener?: Opener,
+): Promise<Storage> {
   const { database, contents, recovery, votes, verifyTables, highWaterPath } = opened
   const { path, diskSpace, minFreeBytes, clock, onMigrationProgress: onProgress } = options
   const common = { location: path ?? 'the database', recovery, votes, verifyTables }
@@ -133,7 +167,7 @@ async function start(opened: OpenedDatabase, name: Scope, options: StorageOption
         : await migrate({ ...contents, database, isOwn, admission, onProgress })
     await eraseOldLogs(database, contents.scope)
     if (contents.format === 1) await admission?.check()
-    const engine = new Engine(volume, options, admission, highWaterPath)
+    const engine = new Engine(volume, options, admission, highWaterPath, opener)
     const { scope, mark, findings } = contents
     const release = (): Promise<void> => inOrder(() => engine.close(), opened.release)
     return { ...common, contents: { scope, mark, findings, format: 2, volume }, engine, release }

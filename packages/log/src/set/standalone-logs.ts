@@ -1,4 +1,4 @@
-import { readKeys, readValue, writeSynced } from '../database.ts'
+import { readKeys, readValue } from '../database.ts'
 import type { LogDatabase } from '../database.ts'
 import { formatVersion } from '../format/format.ts'
 import { Keys } from '../format/keys.ts'
@@ -6,6 +6,7 @@ import { possibleNames } from '../format1/old-names.ts'
 import type { LevelLog, LogLimits } from '../level-log.ts'
 import { openMember } from '../opening/open-member.ts'
 import { openStorage } from '../opening/open-storage.ts'
+import { replaceVolume } from '../sharing/opener.ts'
 import type { parseOpenSetOptions } from './options.ts'
 
 type SetOptions = ReturnType<typeof parseOpenSetOptions>
@@ -52,10 +53,8 @@ export class StandaloneLogs {
     // Opening migrates format 1, after which one range holds the log.
     await (await this.open(name, this.#options, () => {})).close()
     const { format, all } = new Keys(name)
-    const keys = [format, ...(await readKeys(this.#database, all))]
-    await writeSynced(
-      this.#database,
-      keys.map((key) => ({ type: 'del', key })),
+    await replaceVolume(this.#database, name, async () =>
+      [format, ...(await readKeys(this.#database, all))].map((key) => ({ type: 'del', key })),
     )
     await this.#database.compactRange?.(all.gte, all.lt, { keyEncoding: 'view' })
   }

@@ -2,12 +2,14 @@ import { encodedBytes } from '@quorate/base'
 import type { Clock } from '@quorate/base'
 import type { Admission } from '../disk/disk-space.ts'
 import type { HighWater } from '../recovery/high-water.ts'
-import { closedError, failedError } from '../refusals.ts'
+import { closedError, failedError, outdatedError } from '../refusals.ts'
+import type { Opener } from '../sharing/opener.ts'
 import type { Volume } from '../volume/volume.ts'
 import type { EncodeBuffers } from './encode-buffers.ts'
 import type { Entry, Part } from './entry.ts'
 import { PayloadBuffer } from './payload-buffer.ts'
 import { QueueRoom } from './queue-room.ts'
+import { isForCaller } from './request.ts'
 import type { VolumeDisk } from './volume-disk.ts'
 import { WritePlan } from './write-plan.ts'
 import { WriteQueue } from './write-queue.ts'
@@ -24,6 +26,8 @@ export interface WriterLimits extends WriteLimits {
 export interface WriterParts {
   readonly volume: Volume
   readonly disk: VolumeDisk
+  /** Present in a caller's database. */
+  readonly opener: Opener | undefined
   readonly limits: WriterLimits
   readonly buffers: EncodeBuffers
   readonly clock: Clock
@@ -73,6 +77,7 @@ export class GroupWriter {
   readonly #queue: WriteQueue
   readonly #tasks: Task[] = []
   #running: Promise<void> | undefined
+  #hasLock = false
   #closed = false
   #failure: Error | undefined
 
@@ -130,8 +135,11 @@ export class GroupWriter {
 
   /** Refuses further requests and rejects those that wait. A write in flight still completes. */
   fail(cause: unknown): Error {
-    if (this.#failure !== undefined) return this.#failure
-    const failure = (this.#failure = failedError(cause))
+    return this.#failure ?? this.#stop(failedError(cause, this.#parts.opener !== undefined))
+  }
+
+  #stop(failure: Error): Error {
+    this.#failure = failure
     this.#parts.events.failed(failure)
     this.#parts.meter?.failed()
     this.#reject(this.#queue.takeAll(), failure)
@@ -163,26 +171,58 @@ export class GroupWriter {
   async #run(): Promise<void> {
     // Calls from the same tick share a write.
     await Promise.resolve()
-    const { volume, disk, events } = this.#parts
+    const { volume, disk, events, opener } = this.#parts
     const writes: GroupWrite[] = []
     try {
       while (!this.#queue.isEmpty || this.#tasks.length > 0) {
-        if (volume.isFull && (this.#tasks.length > 0 || this.#queue.hasChanges)) {
+        if (opener !== undefined && this.#hasChanges) {
+          this.#hasLock = opener.tryLock() || (await opener.lock(volume))
+          if (!this.#hasLock) this.#refuseOutdated()
+        }
+        if (volume.isFull && this.#hasChanges) {
           await disk.seal()
           events.sealed()
         }
         const task = this.#tasks.shift()
         if (task !== undefined) await this.#runTask(task)
-        if (this.#queue.isEmpty) continue
-        const planning = this.#plan(writes, true)
-        if (planning !== undefined) await planning
-        await this.#perform(writes)
+        if (!this.#queue.isEmpty) {
+          const planning = this.#plan(writes, true)
+          if (planning !== undefined) await planning
+          await this.#perform(writes)
+        }
+        this.#unlock()
       }
     } catch (error) {
       const failure = this.fail(error)
       for (const { entries } of writes) this.#reject(entries, failure)
+      this.#unlock()
     }
     this.#running = undefined
+  }
+
+  get #hasChanges(): boolean {
+    return this.#tasks.length > 0 || this.#queue.hasChanges
+  }
+
+  /** Whether the next write may be planned while one is in flight. */
+  get #mayPlanAhead(): boolean {
+    const { volume, opener } = this.#parts
+    if (this.#tasks.length > 0 || volume.isFull) return false
+    return opener === undefined || (this.#hasLock && !opener.isContended)
+  }
+
+  #unlock(): void {
+    if (this.#hasLock) this.#parts.opener!.unlock()
+    this.#hasLock = false
+  }
+
+  /** Rejects everything that waits. Refused housekeeping does not fail a log whose caller only reads. */
+  #refuseOutdated(): void {
+    const error = outdatedError()
+    const entries = this.#queue.takeAll()
+    this.#reject(entries, error)
+    for (const { reject } of this.#tasks.splice(0)) reject(error)
+    if (entries.some(isForCaller)) this.#stop(error)
   }
 
   async #runTask({ run, resolve, reject }: Task): Promise<void> {
@@ -201,8 +241,7 @@ export class GroupWriter {
   async #perform(writes: GroupWrite[]): Promise<void> {
     let syncing = this.#start(writes[0]!)
     for (;;) {
-      if (this.#queue.isFull && this.#tasks.length === 0 && !this.#parts.volume.isFull)
-        await this.#plan(writes, false)
+      if (this.#queue.isFull && this.#mayPlanAhead) await this.#plan(writes, false)
       await syncing
       const done = writes[0]!
       const next = writes[1]
@@ -244,12 +283,12 @@ export class GroupWriter {
     return syncing
   }
 
-  #write({ plan: { operations, votes }, mark }: GroupWrite): Promise<void> {
+  #write({ plan: { operations, votes, accepted }, mark }: GroupWrite): Promise<void> {
     if (operations.length === 0) return Promise.resolve()
-    const { admission, meter, disk, highWater } = this.#parts
+    const { admission, meter, disk, highWater, opener } = this.#parts
     admission?.refresh()
     meter?.started()
-    const stored = disk.write(operations)
+    const stored = disk.write(operations, opener !== undefined && accepted.some(isForCaller))
     if (votes === undefined || highWater === undefined) return stored
     // A vote is acknowledged only when it is in both places.
     return highWater.record(mark, votes, stored).catch(async (error: unknown) => {

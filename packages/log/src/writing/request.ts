@@ -31,7 +31,7 @@ export type WriteRequest = RequestSize &
         readonly expectedEndOffset: Offset | undefined
       }
     /** `deleteBefore` rounds down to a segment boundary; `setStart` is exact. */
-    | { readonly kind: 'deleteBefore' | 'setStart'; readonly offset: Offset }
+    | { readonly kind: 'deleteBefore' | 'setStart'; readonly offset: Offset; readonly isRetention?: true }
     | {
         readonly kind: 'reset'
         readonly offset: Offset
@@ -94,6 +94,15 @@ export function appendRequest(
 
 export function startRequest(kind: 'deleteBefore' | 'setStart', offset: Offset): WriteRequest {
   return { kind, offset, batchCount: 0, bytes: 0 }
+}
+
+export function retentionRequest(offset: Offset): WriteRequest {
+  return { kind: 'deleteBefore', offset, isRetention: true, batchCount: 0, bytes: 0 }
+}
+
+/** Whether a caller asked for this change, and not the log's housekeeping. */
+export function isForCaller({ request }: { readonly request: WriteRequest }): boolean {
+  return request.kind === 'deleteBefore' ? request.isRetention !== true : request !== emptyRequest
 }
 
 /** @throws LOG_BATCH_INVALID (not an epoch), LOG_BATCH_TOO_LARGE, TypeError */

@@ -1,11 +1,19 @@
 import { assertInvariant } from '@quorate/base'
 import { readValue, writeSynced } from '../database.ts'
 import type { Operation } from '../database.ts'
+import { beyondAll } from '../format/keys.ts'
 import type { KeyBounds } from '../format/keys.ts'
+import type { Opener } from '../sharing/opener.ts'
+import { rootOf } from '../sharing/root-database.ts'
+import type { RootDatabase } from '../sharing/root-database.ts'
 import type { Volume } from '../volume/volume.ts'
 
-/** Sorts after every key of a volume. */
-const beyondAll = Uint8Array.of(0xff, 0xff)
+/** How a volume shares its database. */
+interface DiskOptions {
+  /** The database is the log's own LevelDB, whose memtables hold one segment each. */
+  readonly ownsMemtable: boolean
+  readonly opener?: Opener | undefined
+}
 
 /**
  * The writes of a volume. Its methods must be called one at a time. After one failed write it performs no more, because
@@ -14,32 +22,38 @@ const beyondAll = Uint8Array.of(0xff, 0xff)
 export class VolumeDisk {
   readonly #volume: Volume
   readonly #ownsMemtable: boolean
+  readonly #root: RootDatabase | undefined
+  readonly #opener: Opener | undefined
   #isWriting = false
   #flushing: Promise<void> | undefined
   #failure: { readonly cause: unknown } | undefined
 
-  /** @param options.ownsMemtable The database is the log's own LevelDB, whose memtables hold one segment each. */
-  constructor(volume: Volume, { ownsMemtable }: { readonly ownsMemtable: boolean }) {
+  constructor(volume: Volume, { ownsMemtable, opener }: DiskOptions) {
     this.#volume = volume
     this.#ownsMemtable = ownsMemtable
+    this.#root = ownsMemtable ? undefined : rootOf(volume.database)
+    this.#opener = opener
   }
 
   get failure(): { readonly cause: unknown } | undefined {
     return this.#failure
   }
 
-  async write(operations: Operation[]): Promise<void> {
+  /** @param isForCaller The write is not housekeeping, so it outdates the other openers. */
+  async write(operations: Operation[], isForCaller: boolean = false): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure.cause
     // LevelDB does not order concurrent writes, so a crash could keep the later one and lose the earlier.
     assertInvariant(!this.#isWriting, 'a write begins only when the previous one is durable')
     this.#isWriting = true
     try {
-      await writeSynced(this.#volume.database, operations)
+      const { database } = this.#volume
+      await (this.#root?.write(database, operations) ?? writeSynced(database, operations))
     } catch (cause) {
       this.#failure = { cause }
       throw cause
     } finally {
       this.#isWriting = false
+      this.#opener?.wrote(isForCaller)
     }
   }
 

@@ -1,0 +1,127 @@
+import { readdir } from 'node:fs/promises'
+import { writeSynced } from '../database.ts'
+import type { LogDatabase, Operation } from '../database.ts'
+import { LogError } from '../errors.ts'
+import { beyondAll } from '../format/keys.ts'
+
+/** What abstract-level and classic-level have besides the calls of a {@link LogDatabase}. */
+interface Level extends LogDatabase {
+  readonly parent?: Level | null
+  readonly prefix?: unknown
+  readonly location?: unknown
+  once?(event: 'closed', listener: () => void): unknown
+}
+
+/** LevelDB drops a request to flush if it groups that request with a concurrent write of the application. */
+const maxFlushAttempts = 64
+
+const roots = new WeakMap<LogDatabase, RootDatabase>()
+
+/** The database that stores the keys of `database`, which may be a sublevel. */
+export function rootOf(database: Level): RootDatabase {
+  if (prefixOf(database) !== '') return rootOf(database.parent!)
+  if (!roots.has(database)) roots.set(database, new RootDatabase(database))
+  return roots.get(database)!
+}
+
+/** What precedes the keys of `database` in its root. */
+export function prefixOf({ parent, prefix }: Level): string {
+  return typeof prefix === 'string' && typeof parent?.batch === 'function' ? prefix : ''
+}
+
+/**
+ * The writes of all logs in a caller's database and its sublevels.
+ *
+ * A failed write can tear LevelDB's write-ahead log. LevelDB keeps appending to that file and acknowledging, and drops those
+ * records at its next opening. So after a failure no write starts or resolves until LevelDB has flushed its memtable to a
+ * table, which replaces the file.
+ */
+export class RootDatabase {
+  readonly #level: Level
+  #inFlight = 0
+  /** Resolves when every write that has started has ended, and its failure is counted. */
+  #ended: Promise<void> = Promise.resolve()
+  #failures = 0
+  /** The number of failures whose write-ahead logs are gone. */
+  #repaired = 0
+  #flushing: Promise<void> | undefined
+  /** Reads return a write that may be only in a torn file. */
+  #showsUndurable = false
+  #awaitsClosing = false
+
+  constructor(level: Level) {
+    this.#level = level
+  }
+
+  /** Applies `operations` atomically to `database`, the root or a sublevel, and resolves when they are durable. */
+  write(database: LogDatabase, operations: Operation[]): Promise<void> {
+    if (this.#level.compactRange === undefined) return writeSynced(database, operations)
+    return this.#write(database, operations)
+  }
+
+  /** Makes everything durable that an opening can read, because its caller takes that for stored. @throws LOG_IO */
+  async settle(): Promise<void> {
+    if (this.#showsUndurable) await this.#repair()
+  }
+
+  async #write(database: LogDatabase, operations: Operation[]): Promise<void> {
+    if (this.#repaired < this.#failures) await this.#repair()
+    const writing = writeSynced(database, operations)
+    const ended = writing.then(this.#succeeded, this.#failed)
+    this.#ended = this.#inFlight === 0 ? ended : this.#ended.then(() => ended)
+    this.#inFlight += 1
+    await writing
+    // The threads report in any order, so a write that is still in flight may have failed before this one.
+    if (this.#inFlight > 0) await this.#ended
+    if (this.#repaired === this.#failures) return
+    this.#showsUndurable = true
+    await this.#repair()
+  }
+
+  readonly #succeeded = (): void => {
+    this.#inFlight -= 1
+  }
+
+  readonly #failed = (): void => {
+    this.#inFlight -= 1
+    this.#failures += 1
+    if (this.#awaitsClosing) return
+    this.#awaitsClosing = true
+    // The next opening of LevelDB begins a new write-ahead log.
+    this.#level.once?.('closed', () => {
+      this.#awaitsClosing = false
+      this.#repaired = this.#failures
+    })
+  }
+
+  async #repair(): Promise<void> {
+    try {
+      while (this.#repaired < this.#failures)
+        await (this.#flushing ??= this.#flush().finally(() => (this.#flushing = undefined)))
+      this.#showsUndurable = false
+    } catch (cause) {
+      const message =
+        'the database has not recovered from a failed write: check the disk, then close and reopen the database'
+      throw new LogError('LOG_IO', message, {}, { cause })
+    }
+  }
+
+  async #flush(): Promise<void> {
+    const failures = this.#failures
+    const suspects = await this.#writeAheadLogs()
+    for (let attempt = 0; attempt < maxFlushAttempts; attempt += 1) {
+      await this.#level.compactRange!(beyondAll, beyondAll, { keyEncoding: 'view' })
+      // A compaction reports no errors. LevelDB deletes a write-ahead log once its contents are durable in a table.
+      if ((await this.#writeAheadLogs()).some((file) => suspects.includes(file))) continue
+      this.#repaired = Math.max(this.#repaired, failures)
+      return
+    }
+    throw new Error(`LevelDB did not replace its write-ahead log ${suspects.join(', ')}`)
+  }
+
+  async #writeAheadLogs(): Promise<string[]> {
+    const { location } = this.#level
+    if (typeof location !== 'string') return []
+    return (await readdir(location)).filter((file) => /^\d+\.log$/.test(file))
+  }
+}
