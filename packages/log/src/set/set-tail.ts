@@ -116,6 +116,7 @@ class Cursor {
           ...(await Promise.all(unread.slice(index, index + parallelReads).map((one) => this.#read(one)))),
         )
     } catch (error) {
+      if (error instanceof LogError && error.code === 'LOG_CORRUPT') await this.#engine.catchUp()
       // Space reclamation may have deleted chunks that were moved or dropped meanwhile.
       if (unread.some(({ log }) => log.revision !== revisions.get(log))) return []
       throw error
