@@ -12,7 +12,7 @@ export const encodings = { keyEncoding: 'view', valueEncoding: 'view' } as const
 type Encodings = typeof encodings
 
 /** A range of keys, in bytewise order. */
-interface KeyRange {
+export interface KeyRange {
   readonly gte: Uint8Array
   readonly lt?: Uint8Array
   readonly lte?: Uint8Array
@@ -63,6 +63,7 @@ export async function reading<Result>(read: () => Promise<Result>): Promise<Resu
   try {
     return await read()
   } catch (cause) {
+    if (cause instanceof LogError && cause.code === 'LOG_CORRUPT') throw cause
     const code = isInstance(cause, Error) && 'code' in cause ? String(cause.code) : ''
     if (code === 'LEVEL_CORRUPTION')
       throw new LogError('LOG_CORRUPT', 'the database reported corruption during a read', {}, { cause })

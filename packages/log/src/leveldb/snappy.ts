@@ -9,7 +9,7 @@ const maxBytes = 64 * 1024 * 1024
  *
  * @throws RangeError
  */
-export function uncompressSnappy(compressed: Uint8Array): Uint8Array {
+export function uncompressSnappy(compressed: Uint8Array): Buffer {
   const reader = new ByteReader(compressed)
   const length = reader.varint()
   if (length > maxBytes) throw new RangeError(`it claims to be ${length} bytes long`)

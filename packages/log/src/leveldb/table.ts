@@ -5,19 +5,19 @@ import { maskedChecksum } from './coding.ts'
 import { type ByteSource, FileWindow } from './file-window.ts'
 import { uncompressSnappy } from './snappy.ts'
 
-const footerBytes = 48
+export const footerBytes = 48
 const magic = Buffer.from('57fb808b247547db', 'hex')
 // compression type (1) and checksum (4) after every block
-const trailerBytes = 5
-const compression = { none: 0, snappy: 1 } as const
+export const trailerBytes = 5
+export const compression = { none: 0, snappy: 1 } as const
 
-interface BlockHandle {
+export interface BlockHandle {
   readonly offset: number
   readonly size: number
 }
 
 /** The first bad byte of a table, and what is wrong there. */
-interface TableDamage {
+export interface TableDamage {
   readonly position: number
   readonly detail: string
 }
@@ -39,11 +39,9 @@ export async function verifyTable(table: ByteSource): Promise<TableDamage | unde
   const footerAt = table.length - footerBytes
   let reading: { readonly position: number; readonly what: string } = { position: footerAt, what: 'footer' }
   try {
-    const last = footerAt < 0 ? undefined : await table.read(footerAt, footerBytes)
-    if (last?.subarray(-magic.length).equals(magic) !== true)
-      return { position: Math.max(footerAt, 0), detail: 'the footer is damaged' }
-    const footer = new ByteReader(last)
-    const [metaIndex, index] = [readHandle(footer), readHandle(footer)]
+    const footer = footerAt < 0 ? undefined : readFooter(await table.read(footerAt, footerBytes))
+    if (footer === undefined) return { position: Math.max(footerAt, 0), detail: 'the footer is damaged' }
+    const { metaIndex, index } = footer
     const handles = [metaIndex, index]
     for (const [what, handle] of [
       ['index of filters', metaIndex],
@@ -72,22 +70,38 @@ export async function verifyTable(table: ByteSource): Promise<TableDamage | unde
   }
 }
 
-function readHandle(reader: ByteReader): BlockHandle {
+/** @returns `undefined` if `bytes` do not end as a footer does @throws RangeError */
+export function readFooter(bytes: Buffer): { metaIndex: BlockHandle; index: BlockHandle } | undefined {
+  if (!bytes.subarray(-magic.length).equals(magic)) return undefined
+  const reader = new ByteReader(bytes)
+  return { metaIndex: readHandle(reader), index: readHandle(reader) }
+}
+
+export function readHandle(reader: ByteReader): BlockHandle {
   return { offset: reader.varint(), size: reader.varint() }
 }
 
-/** The block, followed by its compression type. */
+/** The block, followed by its trailer. */
 async function checkedBlock(table: ByteSource, { offset, size }: BlockHandle): Promise<Buffer> {
   if (offset + size + trailerBytes > table.length)
     throw new RangeError('it reaches beyond the end of the file')
-  const bytes = await table.read(offset, size + trailerBytes)
-  const block = bytes.subarray(0, size + 1)
-  if (bytes.readUInt32LE(size + 1) !== maskedChecksum(block)) throw new RangeError('it fails its checksum')
-  return block
+  return checked(await table.read(offset, size + trailerBytes))
 }
 
-function uncompressed(block: Buffer): Uint8Array {
-  const [stored, type] = [block.subarray(0, -1), block.at(-1)]
+/** Whether a block with its trailer is as it was written. */
+export function hasChecksum(stored: Buffer): boolean {
+  return stored.readUInt32LE(stored.length - 4) === maskedChecksum(stored.subarray(0, -4))
+}
+
+/** Returns `stored`, a block with its trailer. @throws RangeError if it fails its checksum */
+export function checked(stored: Buffer): Buffer {
+  if (!hasChecksum(stored)) throw new RangeError('it fails its checksum')
+  return stored
+}
+
+/** The contents of a block with its trailer. @throws RangeError */
+export function uncompressed(block: Buffer): Buffer {
+  const [stored, type] = [block.subarray(0, -trailerBytes), block.at(-trailerBytes)]
   if (type === compression.none) return stored
   if (type === compression.snappy) return uncompressSnappy(stored)
   throw new RangeError(`it has the unknown compression type ${type}`)

@@ -13,10 +13,13 @@ import { dropTornRecord } from '../leveldb/manifest.ts'
 import type { Manifest } from '../leveldb/manifest.ts'
 import type { Finding, RecoveryReport } from '../recovery-report.ts'
 import { auditDirectory } from '../recovery/audit.ts'
+import type { DirectoryAudit } from '../recovery/audit.ts'
 import { damagedError, findingOf, lostWrites } from '../recovery/damage.ts'
+import { guardedDatabase } from '../recovery/guarded-database.ts'
 import { readHighWater } from '../recovery/high-water.ts'
 import { rescueRecords } from '../recovery/rescue.ts'
 import { openShadow } from '../recovery/shadow.ts'
+import { TableGuard } from '../recovery/table-guard.ts'
 import { scrubTables } from '../scrub/scrub-tables.ts'
 import type { VerifyTables } from '../scrub/scrub-tables.ts'
 import { loadContents } from './contents.ts'
@@ -30,9 +33,10 @@ export interface OpenedDatabase extends LevelDatabase {
   readonly isWritable: boolean
   /** The votes in the high-water file. */
   readonly votes: ReadonlyMap<string, HardState>
-  /** These two are present if the database is the log's own LevelDB. */
+  /** These three are present if the database is the log's own LevelDB. */
   readonly highWaterPath?: string
   readonly verifyTables?: VerifyTables
+  readonly tableGuard?: TableGuard
 }
 
 /** What to open, and how closely to check it. */
@@ -62,9 +66,26 @@ export async function openAudited(
   layout: DirectoryLayout,
   options: AuditOptions,
 ): Promise<OpenedDatabase | undefined> {
-  const { name, readOnly } = options
+  const audit = await auditDirectory(layout.level, options.maxAuditBytes)
+  const guard = new TableGuard(audit.unaudited)
+  try {
+    const opened = await guard.opening(() => openGuarded(layout, options, audit, guard))
+    if (!guard.hasRefused) return opened
+    await opened?.release()
+  } catch (error) {
+    if (!guard.hasRefused) throw error
+  }
+  // The records of a damaged table are rescued only if the audit finds it.
+  return openAudited(layout, { ...options, maxAuditBytes: Infinity })
+}
+
+async function openGuarded(
+  layout: DirectoryLayout,
+  { name, readOnly }: AuditOptions,
+  { report, readable }: DirectoryAudit,
+  tableGuard: TableGuard,
+): Promise<OpenedDatabase | undefined> {
   const recorded = await readHighWater(layout.highWater)
-  const { report, readable } = await auditDirectory(layout.level, options.maxAuditBytes)
   const audited = recorded === undefined ? [...report.findings, noHighWater] : report.findings
   if (readable === undefined) throw damagedError(layout.path, audited)
   const corruptTables = audited
@@ -74,9 +95,10 @@ export async function openAudited(
   const verifyTables: VerifyTables = (fromKey) => scrubTables(layout.level, fromKey)
 
   const load = async (
-    { database, release }: LevelDatabase,
+    { database: level, release }: LevelDatabase,
     isShadow: boolean,
   ): Promise<OpenedDatabase | undefined> => {
+    const database = guardedDatabase(level, tableGuard)
     try {
       // LevelDB renames CURRENT and starts a write-ahead log without syncing the directory.
       if (!isShadow) await syncDirectory(layout.level)
@@ -103,6 +125,7 @@ export async function openAudited(
         votes: recorded?.votes ?? new Map(),
         highWaterPath: layout.highWater,
         verifyTables,
+        tableGuard,
       }
     } catch (error) {
       await release()

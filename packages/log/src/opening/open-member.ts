@@ -47,7 +47,7 @@ export async function openMember(storage: Storage, name: string, options: Member
     // In an open set, space reclamation may move the chunks that are being read.
     for (let revision; revision !== stored.revision;) {
       revision = stored.revision
-      findings = await checkEnds(source, stored.state)
+      findings = await storage.opening(() => checkEnds(source, stored.state))
       if (findings.length > 0) await engine?.catchUp()
     }
   if (findings.length === 0)

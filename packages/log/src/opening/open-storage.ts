@@ -43,6 +43,8 @@ export interface Storage {
   readonly votes: ReadonlyMap<string, HardState>
   /** Verifies LevelDB's tables one by one, and yields the size of each. Absent for a caller's database. */
   readonly verifyTables: VerifyTables | undefined
+  /** Runs the few reads of an opening, which verify only the blocks of a table that they reach. */
+  readonly opening: <Result>(work: () => Promise<Result>) => Promise<Result>
   /** Closes what only this opener uses. Call it once. */
   readonly release: () => Promise<void>
 }
@@ -149,7 +151,8 @@ async function start(
 ): Promise<Storage> {
   const { database, contents, recovery, votes, verifyTables, highWaterPath } = opened
   const { path, diskSpace, minFreeBytes, clock, onMigrationProgress: onProgress } = options
-  const common = { location: path ?? 'the database', recovery, votes, verifyTables }
+  const opening: Storage['opening'] = (work) => opened.tableGuard?.opening(work) ?? work()
+  const common = { location: path ?? 'the database', recovery, votes, verifyTables, opening }
   const isAbsent =
     contents?.format === 1 && name !== undefined && !contents.logs.some((log) => log.name === name)
   if (contents === undefined || isAbsent || !opened.isWritable)
@@ -165,7 +168,7 @@ async function start(
       contents.format === 2
         ? contents.volume
         : await migrate({ ...contents, database, isOwn, admission, onProgress })
-    await eraseOldLogs(database, contents.scope)
+    await opening(() => eraseOldLogs(database, contents.scope))
     if (contents.format === 1) await admission?.check()
     const engine = new Engine(volume, options, admission, highWaterPath, opener)
     const { scope, mark, findings } = contents

@@ -4,12 +4,14 @@ import type { Manifest, TableFile } from '../leveldb/manifest.ts'
 import { auditWriteAheadLogs } from '../leveldb/write-ahead-log.ts'
 import type { Finding, RecoveryReport } from '../recovery-report.ts'
 import { auditTables } from './audit-tables.ts'
+import type { UnauditedTable } from './audit-tables.ts'
 
 /** The result of checking LevelDB's files alone. `torn` may still turn out to be damage. */
 export interface DirectoryAudit {
   readonly report: Omit<RecoveryReport, 'mark'>
   /** What LevelDB may be shown; `undefined` if the manifest cannot be read. */
   readonly readable: { readonly manifest: Manifest; readonly tables: readonly TableFile[] } | undefined
+  readonly unaudited: readonly UnauditedTable[]
 }
 
 /**
@@ -44,6 +46,7 @@ export async function auditDirectory(directory: string, maxTableBytes: number): 
       },
     },
     readable: { manifest, tables: tables.good },
+    unaudited: tables.unaudited,
   }
 }
 
@@ -56,6 +59,7 @@ function unreadable(finding: Finding): DirectoryAudit {
       tables: { live: 0, verified: 0, verifiedBytes: 0 },
     },
     readable: undefined,
+    unaudited: [],
   }
 }
 

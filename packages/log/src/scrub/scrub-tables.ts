@@ -1,14 +1,12 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { LogError } from '../errors.ts'
+import { keyTagBytes } from '../leveldb/block-keys.ts'
 import { auditManifest } from '../leveldb/manifest.ts'
 import type { TableFile } from '../leveldb/manifest.ts'
 import { verifyTableFile } from '../leveldb/table.ts'
 import type { Finding } from '../recovery-report.ts'
 import { missingTable, tableFileName } from '../recovery/audit-tables.ts'
-
-/** What LevelDB appends to each key in the manifest. */
-const internalKeyBytes = 8
 
 /** {@link scrubTables} for one directory. */
 export type VerifyTables = (fromKey?: Uint8Array) => AsyncIterable<number>
@@ -44,7 +42,7 @@ function* reachedFrom(key: Uint8Array, tables: readonly TableFile[]): Generator<
   let from = key
   for (const table of tables.toSorted((a, b) => Buffer.compare(b.largest, a.largest))) {
     if (Buffer.compare(table.largest, from) < 0) return
-    const smallest = table.smallest.subarray(0, -internalKeyBytes)
+    const smallest = table.smallest.subarray(0, -keyTagBytes)
     if (Buffer.compare(smallest, from) < 0) from = smallest
     yield table
   }
