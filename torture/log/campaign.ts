@@ -13,6 +13,8 @@ export interface CampaignOptions {
   readonly idleMebibytes?: number
   /** The logs start in format 1, so opening migrates them. @default false */
   readonly migrate?: boolean
+  /** The logs are in one LevelDB of the caller, each with its own writer. For kills and full disks. @default false */
+  readonly database?: boolean
   /** Folder to work in. What shows a violation is left in it. */
   readonly directory: string
   /** A bug to plant, so that a test can see the campaign find it. */

@@ -11,7 +11,7 @@ import { apply, emptyState } from './model.ts'
 import type { LogState, Step } from './model.ts'
 import { makeOrigin } from './origin.ts'
 import type { Origin } from './origin.ts'
-import { failureOf, Reader, startWriter } from './processes.ts'
+import { environmentOf, failureOf, probesOf, Reader, startWriter } from './processes.ts'
 import type { Writer } from './processes.ts'
 import { seededRandom } from '../random.ts'
 import type { Random } from '../random.ts'
@@ -40,6 +40,7 @@ interface Round {
   readonly path: string
   readonly journal: string
   readonly create: boolean
+  readonly database: boolean
   readonly origin: Origin | undefined
   readonly states: readonly LogState[]
   readonly reader: Reader
@@ -54,7 +55,7 @@ interface Outcome {
 
 /** The disk is full while logs are written to, at some byte of some file, and is freed. */
 export const full: Campaign = async (options) => {
-  const { rounds, seed, logs = 1, directory, fault, report } = options
+  const { rounds, seed, logs = 1, database = false, directory, fault, report } = options
   const random = seededRandom(seed)
   const origin = await makeOrigin(options, random)
   const disks = smallDisks(directory, 3 * (options.idleMebibytes ?? 0) + 2 * logs)
@@ -64,7 +65,7 @@ export const full: Campaign = async (options) => {
   const removeDisks = (): void => disks.forEach((disk) => disk.remove())
   // A mount outlives the process otherwise, also when somebody ends it.
   process.once('exit', removeDisks)
-  await using reader = new Reader(directory, origin)
+  await using reader = new Reader(directory, origin, environmentOf(options))
   try {
     for (const [index, disk] of disks.entries()) {
       const tally = new Tally(report)
@@ -75,7 +76,7 @@ export const full: Campaign = async (options) => {
         const path = join(disk.folder, 'log', 'log')
         const create = states === none
         const { acknowledged, verdict } = await fillOnce(
-          { disk, path, journal, create, origin, states, reader, random },
+          { disk, path, journal, create, database, origin, states, reader, random },
           fault,
         )
         tally.acknowledged(acknowledged)
@@ -98,7 +99,7 @@ async function fillOnce(round: Round, fault: Fault | undefined): Promise<Outcome
     mkdirSync(join(path, '..'))
   }
   writeFileSync(journal, '')
-  await using writer = await startWriter(dirname(journal), fault)
+  await using writer = await startWriter(dirname(journal), fault, environmentOf(round))
   try {
     if (create && origin === undefined) await writer.call('create', { path, journal, logs: states.length })
     else if (create) origin?.copyTo(path)
@@ -132,7 +133,7 @@ async function fillWhileMigrating(writer: Writer, round: Round, { ballast }: Ori
 
 async function fillWhileRunning(writer: Writer, round: Round): Promise<Outcome> {
   const { disk, path, journal, states, reader, random } = round
-  const keepsFree = random.chance(30)
+  const keepsFree = !round.database && random.chance(30)
   const minFreeBytes = keepsFree ? keptFreeBytes : 0
   const callers = keepsFree ? 1 : random.between(1, 8)
   const limits = { ...randomLimits(random), minFreeBytes }
@@ -156,6 +157,7 @@ async function fillWhileRunning(writer: Writer, round: Round): Promise<Outcome> 
     return { acknowledged, verdict: judgeCrashOfAll(await reader.read(path, expected), histories) }
   }
   if (failure !== 'LOG_FAILED') return refused(`the full disk ended the run with ${failure}`)
+  if (round.database) return reopenOnlyLogs(writer, round, histories)
 
   // The logs must not believe the space that comes back.
   if (random.chance(50)) disk.free(writer.pid)
@@ -172,6 +174,30 @@ async function fillWhileRunning(writer: Writer, round: Round): Promise<Outcome> 
   const verdict = judgeCrashOfAll(await reader.read(path, expected), histories)
   if (killed || 'violation' in verdict) return { acknowledged, verdict }
   return goOn(writer, round, verdict.states, acknowledged)
+}
+
+/** The application reopens its logs, but not the LevelDB whose write-ahead log the full disk has torn. */
+async function reopenOnlyLogs(
+  writer: Writer,
+  round: Round,
+  histories: readonly KnownHistory[],
+): Promise<Outcome> {
+  const { disk, path, reader } = round
+  const acknowledged = acknowledgedIn(histories)
+  const expected = histories.map(({ after }) => after)
+  disk.free(writer.pid)
+  await writer.call('close')
+  const request = { path, create: false, only: undefined, ballast: 0, maxReadBytes: 1024 * 1024, limits: {} }
+  const observed = await writer.call('observeAll', { ...request, probes: expected.map(probesOf) })
+  // LevelDB stays failed if the disk was full during a flush.
+  if (observed.some((log) => !log.opened && log.code === 'LOG_IO')) {
+    await writer.kill()
+    return { acknowledged, verdict: judgeCrashOfAll(await reader.read(path, expected), histories) }
+  }
+  const verdict = judgeCrashOfAll(observed, histories)
+  return 'violation' in verdict
+    ? { acknowledged, verdict }
+    : goOn(writer, round, verdict.states, acknowledged)
 }
 
 /** Logs that refuse batches in good time have not failed, and each takes a vote. */
@@ -205,7 +231,7 @@ function withVote(history: KnownHistory): KnownHistory {
 /** The process that met the full disk opens the logs once more, goes on, and is killed. */
 async function goOn(
   writer: Writer,
-  { path, journal, reader, random }: Round,
+  { path, journal, database, reader, random }: Round,
   states: readonly LogState[],
   before: number,
 ): Promise<Outcome> {
@@ -216,9 +242,10 @@ async function goOn(
   const tasks = tasksFor(states, random)
   const run = { journal, tasks, callers: 4, answerAfter: Infinity }
   const { failure } = await writer.call('run', { ...run, maxSteps: stepsAfterwards })
-  if (failure !== undefined) return refused(`writing once more: ${failure}`)
+  const staysFailed = database && failure === 'LOG_FAILED'
+  if (failure !== undefined && !staysFailed) return refused(`writing once more: ${failure}`)
   await writer.kill()
-  const histories = historiesOf(tasks, readJournal(journal), 0)
+  const histories = historiesOf(tasks, readJournal(journal), staysFailed ? run.callers : 0)
   const expected = histories.map(({ after }) => after)
   return {
     acknowledged: before + acknowledgedIn(histories),

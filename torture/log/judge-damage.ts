@@ -27,8 +27,9 @@ export function judgeDamage(
   mayBeTorn: number,
 ): DamageVerdict {
   if (!observed.opened) {
-    const said = observed.code.startsWith('LOG_') || observed.code.startsWith('SIG')
-    if (said) return { outcome: 'reported', missing: 0 }
+    if (observed.code.startsWith('LOG_')) return { outcome: 'reported', missing: 0 }
+    if (observed.code.startsWith('SIG'))
+      return { violation: 'refused', what: `the process ended with ${observed.code}: ${observed.message}` }
     return { violation: 'refused', what: `an error that says nothing: ${observed.code} ${observed.message}` }
   }
   const last = states.at(-1)!

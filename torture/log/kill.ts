@@ -9,7 +9,7 @@ import { emptyState } from './model.ts'
 import type { LogState } from './model.ts'
 import { makeOrigin } from './origin.ts'
 import type { Origin } from './origin.ts'
-import { failureOf, Reader, startWriter } from './processes.ts'
+import { environmentOf, failureOf, Reader, startWriter } from './processes.ts'
 import type { Writer } from './processes.ts'
 import { seededRandom } from '../random.ts'
 import type { Random } from '../random.ts'
@@ -32,14 +32,15 @@ export const kill: Campaign = async (options) => {
   const random = seededRandom(seed)
   const origin = await makeOrigin(options, random)
   const tally = new Tally(report)
-  await using reader = new Reader(directory, origin)
+  const environment = environmentOf(options)
+  await using reader = new Reader(directory, origin, environment)
   // Half of a round is the time that a process needs to start: the next one does while this one works.
-  let standby = startWriter(directory, fault)
+  let standby = startWriter(directory, fault, environment)
   try {
     let tested: TestedLogs | undefined
     for (let round = 0; round < rounds; round += 1) {
       await using writer = await standby
-      standby = startWriter(directory, fault)
+      standby = startWriter(directory, fault, environment)
       if (tested === undefined || round % (origin?.isFormat1 === true ? 2 : roundsWithSameLogs) === 0)
         tested = await makeLogs(writer, directory, round, origin ?? logs, tested)
       const verdict = await killOnce(writer, reader, tested, random, tally)

@@ -17,6 +17,14 @@ export interface Logs {
   close(): Promise<void>
 }
 
+/** Where logs are kept: with `path`, or with `database`. */
+export interface Place {
+  readonly createLogs: typeof createLogs
+  readonly openLogs: typeof openLogs
+  /** Closes what stays open after the logs. */
+  close(): Promise<void>
+}
+
 /**
  * Makes `count` logs in the directory `path`, except those that are there: one has a LevelDB of its own, more are a set.
  *
@@ -49,6 +57,6 @@ export function nameOf(log: number, count: number): string {
   return count === 1 ? 'log' : `log-${log}`
 }
 
-function unlessThere(error: unknown): void {
+export function unlessThere(error: unknown): void {
   if (!(error instanceof LogError) || error.code !== 'LOG_EXISTS') throw error
 }

@@ -1,14 +1,13 @@
-/** The process that opens logs, reads all of them and says what it saw. LevelDB may end it: that is an answer too. */
 import { LogError } from '@quorate/log'
 import type { Batch, Offset } from '@quorate/base'
 import type { Log } from '@quorate/log'
-import { serve } from '@quorate/testkit'
 import type { Observation, ReadRequest, ServedBatch } from './observation.ts'
-import { createLogs, openLogs } from './logs.ts'
 import type { Logs } from './logs.ts'
 import { fingerprint } from './payload.ts'
+import { place } from './place.ts'
 
-async function observeAll({
+/** Opens logs, reads all of them and closes them. */
+export async function observeAll({
   path,
   create,
   probes,
@@ -19,8 +18,8 @@ async function observeAll({
 }: ReadRequest): Promise<Observation[]> {
   let logs: Logs
   try {
-    if (create) await createLogs(path, probes.length)
-    logs = await openLogs(path, probes.length, limits)
+    if (create) await place.createLogs(path, probes.length)
+    logs = await place.openLogs(path, probes.length, limits)
   } catch (error) {
     return only.map(() => ({ opened: false, ...describe(error) }))
   }
@@ -87,10 +86,3 @@ function describe(error: unknown): { code: string; message: string } {
   const message = error instanceof Error ? error.message : String(error)
   return { code: error instanceof LogError ? error.code : 'no code', message }
 }
-
-const operations = { observeAll }
-
-/** What the reader can be asked to do. */
-export type Operations = typeof operations
-
-serve(operations)

@@ -31,3 +31,8 @@ export function fingerprint(bytes: Uint8Array): string {
 export function withPayload({ payloadId, payloadBytes, ...fields }: ModelBatch): Batch {
   return { ...fields, payload: payload(payloadId, payloadBytes) }
 }
+
+/** 1,000 bytes that name `offset`, and are cheap to make. */
+export function numberedPayload(offset: number): Buffer {
+  return Buffer.allocUnsafe(1000).fill(`batch ${offset};`)
+}

@@ -14,11 +14,18 @@ const common = { serialization: 'advanced', callTimeoutMs: 300_000 } as const
 
 export type Writer = Process<WriterOperations>
 
+export type Environment = Readonly<Record<string, string>>
+
+/** Tells a writer or reader whether its logs are in a caller's database. */
+export function environmentOf({ database = false }: { readonly database?: boolean }): Environment {
+  return { TORTURE_DATABASE: String(database) }
+}
+
 /** Starts a process that writes, with `fault` planted in it. Its output goes below `directory`. */
 export async function startWriter(
   directory: string,
   fault: Fault | undefined,
-  environment: Readonly<Record<string, string>> = {},
+  environment: Environment = {},
 ): Promise<Writer> {
   const env = fault === undefined ? environment : { ...environment, TORTURE_FAULT: fault }
   const writer: Writer = new Process(join(import.meta.dirname, 'writer.ts'), join(directory, 'writer'), {
@@ -29,8 +36,8 @@ export async function startWriter(
   return writer
 }
 
-/** Kills the writer after one of its calls failed. @returns why the call failed */
-export async function failureOf(writer: Writer, error: unknown): Promise<string> {
+/** Kills a process after one of its calls failed. @returns why the call failed */
+export async function failureOf(writer: Pick<Writer, 'kill' | 'exit'>, error: unknown): Promise<string> {
   await writer.kill()
   if (errorCode(error) !== 'PROCESS_ENDED') return String(error)
   const { signal, code, said } = writer.exit!
@@ -46,11 +53,11 @@ export class Reader {
   readonly #process: Process<ReaderOperations>
 
   /** @param directory for what the log puts aside: a process that LevelDB ends cleans nothing up */
-  constructor(directory: string, origin?: { readonly ballast: number }) {
+  constructor(directory: string, origin?: { readonly ballast: number }, environment: Environment = {}) {
     this.#ballast = origin?.ballast ?? 0
     this.#process = new Process(join(import.meta.dirname, 'reader.ts'), join(directory, 'reader'), {
       ...common,
-      env: { TMPDIR: directory },
+      env: { ...environment, TMPDIR: directory },
     })
   }
 
@@ -75,7 +82,7 @@ export class Reader {
     } catch (error) {
       await this.close()
       if (!(error instanceof CallError)) throw error
-      // The signal of our own kill must not pass for one with which LevelDB reported damage.
+      // The signal of our own kill must not pass for an abort by LevelDB.
       const { signal, code, said } = this.#process.exit!
       const refusal: Observation =
         error.code === 'PROCESS_ENDED'
@@ -94,6 +101,6 @@ export class Reader {
   }
 }
 
-function probesOf(state: LogState): Offset[] {
+export function probesOf(state: LogState): Offset[] {
   return [...state.batches.map(({ baseOffset }) => baseOffset), endOffset(state)]
 }

@@ -6,10 +6,11 @@ import type { Offset } from '@quorate/base'
 import type { Log } from '@quorate/log'
 import { serve } from '@quorate/testkit'
 import { plantFault } from './faults.ts'
-import { createLogs, openLogs } from './logs.ts'
 import type { Logs } from './logs.ts'
 import type { Step } from './model.ts'
+import { observeAll } from './observe.ts'
 import { withPayload } from './payload.ts'
+import { place } from './place.ts'
 import { Workload } from './workload.ts'
 import type { CreateRequest, OpenRequest, RunRequest, Task, WriterReply } from './writer-protocol.ts'
 
@@ -19,11 +20,11 @@ let logs: Log[] = []
 
 const operations = {
   create: replying(async (request: CreateRequest) => {
-    await createLogs(request.path, request.logs)
+    await place.createLogs(request.path, request.logs)
     note(request.journal, 'created\n')
   }),
   open: replying(async (request: OpenRequest) => {
-    const opening = await openLogs(request.path, request.logs, request.limits)
+    const opening = await place.openLogs(request.path, request.logs, request.limits)
     logs = await Promise.all(Array.from({ length: request.logs }, (_, log) => opening.open(log)))
     shared = opening
   }),
@@ -36,6 +37,7 @@ const operations = {
     await shared?.close()
   }),
   run,
+  observeAll,
 }
 
 /** What the writer can be asked to do. */

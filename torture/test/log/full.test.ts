@@ -17,3 +17,10 @@ for (const logs of [1, 3]) {
     t.ok(await firstViolation(full, { rounds: 8, seed: 1, logs, directory: t.testdir(), fault }))
   })
 }
+
+t.test('a log in a caller’s database keeps what it acknowledges after a full disk', { skip }, async (t) => {
+  t.equal(
+    await firstViolation(full, { rounds: 2, seed: 1, database: true, directory: t.testdir() }),
+    undefined,
+  )
+})

@@ -92,7 +92,7 @@ t.test('a damaged log may refuse, or say what is missing, and nothing else', asy
   t.match(judgeDamage({ opened: false, code: 'LOG_DAMAGED', message: '' }, states, 0), {
     outcome: 'reported',
   })
-  t.match(judgeDamage({ opened: false, code: 'SIGABRT', message: '' }, states, 0), { outcome: 'reported' })
+  t.match(judgeDamage({ opened: false, code: 'SIGABRT', message: '' }, states, 0), { violation: 'refused' })
   t.match(judgeDamage({ opened: false, code: 'no code', message: '' }, states, 0), { violation: 'refused' })
   t.match(judgeDamage(shows(one!), states, 0), { violation: 'lost' })
   t.match(judgeDamage(shows(one!), states, 1), { outcome: 'tornEnd', missing: 1 })
