@@ -155,7 +155,10 @@ const openSchema = z
 export interface CreateLogOptions {
   /** Directory of the log's own LevelDB. */
   readonly path?: string
-  /** An open abstract-level database. The caller closes it, after the log. */
+  /**
+   * An open abstract-level database. The caller closes it, after the log, and must reopen it after any failed write. The README
+   * lists the protections that only `path` has.
+   */
   readonly database?: LogDatabase
   /** Distinguishes the logs of one database. At most 254 bytes of UTF-8. @default 'log' */
   readonly name?: string
@@ -200,7 +203,7 @@ export interface DatabaseOptions extends LegacyClockOptions {
   readonly maxQueueBytes?: number
   /** Milliseconds between runs of retention and space reclamation. @default 5 minutes */
   readonly housekeepingIntervalMs?: number
-  /** Bytes of LevelDB's tables to verify before LevelDB opens them, newest first. @default 64 MiB */
+  /** Bytes of LevelDB's tables to verify before LevelDB opens them, newest first. The others are verified when first read. @default 64 MiB */
   readonly maxAuditBytes?: number
   /** Milliseconds by which the high-water file may trail the writes. Votes are recorded at once. @default 1_000 */
   readonly highWaterIntervalMs?: number
