@@ -4,7 +4,9 @@ export class ByteReader {
   #position = 0
 
   constructor(bytes: Uint8Array) {
-    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+    this.#bytes = Buffer.isBuffer(bytes)
+      ? bytes
+      : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   }
 
   get position(): number {
@@ -38,10 +40,14 @@ export class ByteReader {
 
   /** The next `length` bytes, as a view. @throws RangeError */
   take(length: number): Uint8Array {
+    this.skip(length)
+    return this.#bytes.subarray(this.#position - length, this.#position)
+  }
+
+  /** Moves past the next `length` bytes. @throws RangeError */
+  skip(length: number): void {
     if (length > this.#bytes.length - this.#position) throw new RangeError('the data is truncated')
-    const taken = this.#bytes.subarray(this.#position, this.#position + length)
     this.#position += length
-    return taken
   }
 
   /** Bytes prefixed with their length, as a view. @throws RangeError */

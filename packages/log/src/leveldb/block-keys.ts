@@ -16,7 +16,7 @@ export interface BlockKey {
 }
 
 export function keyText(key: Uint8Array, length: number = key.byteLength): KeyText {
-  return Buffer.from(key.buffer, key.byteOffset, length).toString('latin1')
+  return (Buffer.isBuffer(key) ? key : Buffer.from(key)).toString('latin1', 0, length)
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { FileHandle } from 'node:fs/promises'
 
-const windowBytes = 1024 * 1024
+export const windowBytes = 1024 * 1024
 
 /** The bytes of a file. */
 export interface ByteSource {

@@ -2,7 +2,7 @@ import { open } from 'node:fs/promises'
 import { isInstance } from '@quorate/base'
 import { ByteReader } from '../format/varint.ts'
 import { maskedChecksum } from './coding.ts'
-import { type ByteSource, FileWindow } from './file-window.ts'
+import { type ByteSource, FileWindow, windowBytes } from './file-window.ts'
 import { uncompressSnappy } from './snappy.ts'
 
 export const footerBytes = 48
@@ -42,21 +42,33 @@ export async function verifyTable(table: ByteSource): Promise<TableDamage | unde
     const footer = footerAt < 0 ? undefined : readFooter(await table.read(footerAt, footerBytes))
     if (footer === undefined) return { position: Math.max(footerAt, 0), detail: 'the footer is damaged' }
     const { metaIndex, index } = footer
-    const handles = [metaIndex, index]
+    let handles = [metaIndex, index]
     for (const [what, handle] of [
       ['index of filters', metaIndex],
       ['index', index],
     ] as const) {
       reading = { position: handle.offset, what }
-      for (const value of indexValues(uncompressed(await checkedBlock(table, handle))))
-        handles.push(readHandle(new ByteReader(value)))
+      handles = handles.concat(handlesOf(uncompressed(await checkedBlock(table, handle))))
     }
     let position = 0
+    // Waiting for each block would cost more than its checksum.
+    let window: Buffer = Buffer.alloc(0)
+    let windowAt = 0
     for (const handle of handles.toSorted((a, b) => a.offset - b.offset)) {
       reading = { position, what: 'block' }
       if (handle.offset !== position) throw new RangeError('blocks do not follow each other')
-      await checkedBlock(table, handle)
-      position += handle.size + trailerBytes
+      const end = position + handle.size + trailerBytes
+      if (end > table.length) throw new RangeError('it reaches beyond the end of the file')
+      if (end > windowAt + window.length) {
+        windowAt = position
+        window = await table.read(
+          position,
+          Math.min(Math.max(end - position, windowBytes), table.length - position),
+        )
+      }
+      if (!hasChecksum(window, position - windowAt, end - windowAt))
+        throw new RangeError('it fails its checksum')
+      position = end
     }
     if (position !== footerAt) throw new RangeError('blocks do not reach the footer')
     return undefined
@@ -89,8 +101,9 @@ async function checkedBlock(table: ByteSource, { offset, size }: BlockHandle): P
 }
 
 /** Whether a block with its trailer is as it was written. */
-export function hasChecksum(stored: Buffer): boolean {
-  return stored.readUInt32LE(stored.length - 4) === maskedChecksum(stored.subarray(0, -4))
+export function hasChecksum(stored: Buffer, start: number = 0, end: number = stored.length): boolean {
+  const covered = new Uint8Array(stored.buffer, stored.byteOffset + start, end - start - 4)
+  return stored.readUInt32LE(end - 4) === maskedChecksum(covered)
 }
 
 /** Returns `stored`, a block with its trailer. @throws RangeError if it fails its checksum */
@@ -108,7 +121,7 @@ export function uncompressed(block: Buffer): Buffer {
 }
 
 /** The values of an index block: entries of (shared key bytes, own key bytes, value bytes), then restart points. */
-function* indexValues(block: Uint8Array): Generator<Uint8Array> {
+function handlesOf(block: Uint8Array): BlockHandle[] {
   if (block.byteLength < 4) throw new RangeError('it is too short')
   const restarts = Buffer.from(block.buffer, block.byteOffset, block.byteLength).readUInt32LE(
     block.byteLength - 4,
@@ -116,11 +129,13 @@ function* indexValues(block: Uint8Array): Generator<Uint8Array> {
   const end = block.byteLength - 4 - 4 * restarts
   if (end < 0) throw new RangeError('it has more restart points than bytes')
   const reader = new ByteReader(block.subarray(0, end))
+  const handles: BlockHandle[] = []
   while (!reader.atEnd) {
     reader.varint()
     const ownBytes = reader.varint()
-    const valueBytes = reader.varint()
-    reader.take(ownBytes)
-    yield reader.take(valueBytes)
+    reader.varint()
+    reader.skip(ownBytes)
+    handles.push(readHandle(reader))
   }
+  return handles
 }
