@@ -7,7 +7,6 @@ import { Reclaimer } from './housekeeping/reclaimer.ts'
 import type { ReclaimPolicy } from './housekeeping/choose-segments.ts'
 import type { Metrics } from './metrics.ts'
 import { HighWater } from './recovery/high-water.ts'
-import { outdatedError } from './refusals.ts'
 import type { VerifyTables } from './scrub/scrub-tables.ts'
 import type { Opener } from './sharing/opener.ts'
 import type { LogObserver } from './volume/stored-log.ts'
@@ -114,17 +113,10 @@ export class Engine {
     return this.writer.failure !== undefined || this.#opener?.isOutdated === true
   }
 
-  /**
-   * Call it when a chunk is missing, because another opener may have moved or dropped it. The logs then get new revisions.
-   *
-   * @throws LOG_FAILED (this opener is outdated), LOG_CORRUPT, LOG_IO
-   */
+  /** {@link Opener.catchUp}. After a failed write the volume holds plans that were not stored, and is not reloaded. */
   async catchUp(): Promise<void> {
-    const opener = this.#opener
-    if (opener === undefined || opener.isCurrent) return
-    if (this.writer.failure !== undefined) throw this.writer.failure
-    if (!(await opener.lock(this.volume))) throw outdatedError()
-    opener.unlock()
+    if (this.writer.failure !== undefined && this.#opener?.isCurrent === false) throw this.writer.failure
+    await this.#opener?.catchUp(this.volume)
   }
 
   /** Frees the space of dropped data now. @throws LOG_DISK_FULL, LOG_CORRUPT, LOG_FAILED, LOG_IO */

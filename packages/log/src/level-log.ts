@@ -41,6 +41,8 @@ export interface LevelLogParts {
   readonly metrics?: Metrics | undefined
   /** Verifies LevelDB's tables, if they are the log's own, and yields the size of each. */
   readonly verifyTables?: (() => AsyncIterable<number>) | undefined
+  /** Follows the chunks that another opener has moved. */
+  readonly catchUp?: (() => Promise<void>) | undefined
   /** Called once, when the log is closed and has nothing in flight. */
   readonly release: () => Promise<void>
 }
@@ -255,7 +257,7 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
         // A new start keeps the run. It changes no batch that was read, and may happen with every write.
         if (this.stored.revision === revision || this.stored.state.run === state.run) return result
       } catch (error) {
-        if (error instanceof LogError && error.code === 'LOG_CORRUPT') await this.#parts.engine?.catchUp()
+        if (error instanceof LogError && error.code === 'LOG_CORRUPT') await this.#parts.catchUp?.()
         if (this.stored.revision === revision) throw error
       }
     }

@@ -40,7 +40,7 @@ export function findMember(storage: Storage, name: string): { stored: StoredLog;
 
 /** Opens the log `name` and verifies its first and last chunk. @throws LOG_NOT_FOUND, LOG_DAMAGED, LOG_IO */
 export async function openMember(storage: Storage, name: string, options: MemberOptions): Promise<LevelLog> {
-  const { engine, recovery, verifyTables } = storage
+  const { engine, recovery, verifyTables, catchUp } = storage
   const { stored, source } = findMember(storage, name)
   let findings = recovery.findings
   if (recovery.state !== 'damaged')
@@ -48,10 +48,10 @@ export async function openMember(storage: Storage, name: string, options: Member
     for (let revision; revision !== stored.revision;) {
       revision = stored.revision
       findings = await storage.opening(() => checkEnds(source, stored.state))
-      if (findings.length > 0) await engine?.catchUp()
+      if (findings.length > 0) await catchUp?.()
     }
   if (findings.length === 0)
-    return new LevelLog({ ...options, stored, source, engine, recovery, verifyTables })
+    return new LevelLog({ ...options, stored, source, engine, recovery, verifyTables, catchUp })
 
   const trusted = await trustedPrefix(source, stored.state, storage.votes.get(name))
   const { endOffset } = trusted.state.tail

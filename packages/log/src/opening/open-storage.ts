@@ -45,6 +45,8 @@ export interface Storage {
   readonly verifyTables: VerifyTables | undefined
   /** Runs the few reads of an opening, which verify only the blocks of a table that they reach. */
   readonly opening: <Result>(work: () => Promise<Result>) => Promise<Result>
+  /** {@link Opener.catchUp}. Present in a caller's database. */
+  readonly catchUp?: () => Promise<void>
   /** Closes what only this opener uses. Call it once. */
   readonly release: () => Promise<void>
 }
@@ -97,7 +99,11 @@ async function openCallers(
     let storage = await (format === 1 ? opener.exclusive(open) : open())
     // Segments that another opener freed during the loading look like damage.
     if (storage.recovery.state === 'damaged' && !opener.isCurrent) storage = await opener.exclusive(open)
-    return { ...storage, release: () => storage.release().finally(() => opener.close()) }
+    const { engine, contents } = storage
+    const catchUp = async (): Promise<void> => {
+      if (contents?.format === 2) await (engine?.catchUp() ?? opener.catchUp(contents.volume))
+    }
+    return { ...storage, catchUp, release: () => storage.release().finally(() => opener.close()) }
   } catch (error) {
     opener.close()
     throw error

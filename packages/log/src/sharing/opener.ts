@@ -1,5 +1,6 @@
 import type { LogDatabase, Operation } from '../database.ts'
 import type { Scope } from '../format/keys.ts'
+import { outdatedError } from '../refusals.ts'
 import { reloadVolume } from '../volume/reload-volume.ts'
 import type { Volume } from '../volume/volume.ts'
 import { prefixOf, rootOf } from './root-database.ts'
@@ -91,6 +92,17 @@ export class Opener {
     } finally {
       if (!this.isCurrent) this.unlock()
     }
+  }
+
+  /**
+   * Call it when a chunk is missing, because another opener may have moved or dropped it. The logs then get new revisions.
+   *
+   * @throws LOG_FAILED (this opener is outdated), LOG_CORRUPT, LOG_IO
+   */
+  async catchUp(volume: Volume): Promise<void> {
+    if (this.isCurrent) return
+    if (!(await this.lock(volume))) throw outdatedError()
+    this.unlock()
   }
 
   unlock(): void {
