@@ -20,7 +20,7 @@ export function keyText(key: Uint8Array, length: number = key.byteLength): KeyTe
 }
 
 /**
- * The keys of an uncompressed data block of `size` bytes. It checks everything that LevelDB asserts about a block, and reads no value.
+ * The keys of an uncompressed data or index block of `size` bytes. It checks everything that LevelDB asserts about a block, and reads no value.
  *
  * @param read Its result need only be valid until the next call.
  * @throws RangeError if the block is malformed

@@ -23,7 +23,7 @@ const maxReusedIndexBytes = 128 * 1024
 let buffers: { readonly index: Buffer; readonly block: Buffer } | undefined
 
 /**
- * Verifies the footer and the indexes of the table at `path`, and lets `inspect` check single blocks. It reads synchronously:
+ * Checks the footer and the indexes of the table at `path`, and lets `inspect` check single blocks. It reads synchronously:
  * opening a log makes a few small reads in every table, and waiting for each would cost more than the read.
  *
  * @returns the first damage that was met
@@ -73,9 +73,11 @@ export class TableBlocks {
     if (footer === undefined) throw new RangeError('the footer is damaged')
     // The filter that this block points to needs no check, because LevelDB checks its bounds.
     checked(this.#stored(footer.metaIndex))
-    this.#index = uncompressed(checked(this.#stored(footer.index, this.#buffers.index)))
+    const stored = this.#stored(footer.index, this.#buffers.index)
+    this.#index = uncompressed(stored)
     // Every entry of an index is a restart point.
     this.count = this.#index.readUInt32LE(this.#index.length - 4)
+    if (!hasChecksum(stored)) this.#checkDamagedIndex()
   }
 
   /** No key of `block` is above this, and no key of a later block is below it. */
@@ -112,14 +114,23 @@ export class TableBlocks {
     return keys
   }
 
+  /** An index that fails its checksum is still safe if it is well-formed, and its blocks follow each other. */
+  #checkDamagedIndex(): void {
+    if (keysOf(this.#index).length !== this.count) throw new RangeError('it lacks restart points')
+    for (let block = 0, end = 0; block < this.count; block += 1) {
+      const { offset, size } = this.#entry(block).handle
+      if (offset !== end) throw new RangeError('its blocks do not follow each other')
+      end += size + trailerBytes
+    }
+  }
+
   #parse(handle: BlockHandle): BlockKey[] {
     const { offset, size } = handle
     this.position = offset
     if (size > maxWholeBytes && this.#read(offset + size, 1)[0] === compression.none)
       return blockKeys(size, (at, length) => this.#read(offset + at, length))
     const stored = this.#stored(handle)
-    const block = stored[size] === compression.none ? stored.subarray(0, size) : uncompressed(checked(stored))
-    return blockKeys(block.length, (at, length) => block.subarray(at, at + length))
+    return keysOf(uncompressed(stored[size] === compression.none ? stored : checked(stored)))
   }
 
   #entry(block: number): { readonly key: Uint8Array; readonly handle: BlockHandle } {
@@ -148,4 +159,8 @@ export class TableBlocks {
     }
     return bytes
   }
+}
+
+function keysOf(block: Buffer): BlockKey[] {
+  return blockKeys(block.length, (at, length) => block.subarray(at, at + length))
 }

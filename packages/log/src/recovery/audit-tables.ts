@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { join, sep } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
+import { afterOthers } from '@quorate/base'
 import { scopeOfKey } from '../format/keys.ts'
 import { keyTagBytes, keyText } from '../leveldb/block-keys.ts'
 import type { KeyText } from '../leveldb/block-keys.ts'
@@ -98,7 +98,7 @@ async function checkTableEnds(
       })
     })
     if (damage !== undefined) return undefined
-    if (checked.length % tablesOfStep === 0) await setImmediate()
+    if (checked.length % tablesOfStep === 0) await afterOthers()
   }
   return checked
 }

@@ -70,7 +70,13 @@ interface LevelIterator<Item> {
 function delayed<Item>(iterator: LevelIterator<Item>, check: Check): LevelIterator<Item> {
   return {
     next: () => after(check, () => iterator.next()),
-    all: () => after(check, () => iterator.all()).finally(() => iterator.close()),
+    all: async () => {
+      try {
+        return await after(check, () => iterator.all())
+      } finally {
+        await iterator.close()
+      }
+    },
     close: () => iterator.close(),
   }
 }
