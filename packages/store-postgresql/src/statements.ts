@@ -108,11 +108,12 @@ export function statementsFor({ log, snapshots, oid }: Tables, hasTimeline: bool
         select $1::text, 0, 0, '' where not exists (select from ${log} where store = $1)
         on conflict do nothing returning number`,
     },
-    // With `$3`, it replaces an existing id.
+    // With `$3`, for a new log, it replaces an existing id. Opening an existing log must not wait for a synchronous standby.
     createId: {
       text: `
         insert into ${log} (store, number, id, bytes) values ($1::text || '/id', 0, $2::bigint, '')
-        on conflict (store, number) do update set id = excluded.id where $3::boolean returning ${durably}`,
+        on conflict (store, number) do update set id = excluded.id where $3::boolean
+        returning case when $3::boolean then ${durably} else set_config('synchronous_commit', 'local', true) end`,
     },
     readId: { text: `select id::text from ${log} where store = $1::text || '/id' and number = 0` },
     createTimeline: {

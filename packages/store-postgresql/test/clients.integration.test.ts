@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { startProxy } from '@quorate/testkit'
+import { startProxy, until } from '@quorate/testkit'
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import t from 'tap'
@@ -43,6 +43,24 @@ else {
   t.test('a store has the id of its fixture', async (t) => {
     await pool.query(readFileSync(new URL('fixtures/store-id-1/rows.sql', import.meta.url), 'utf8'))
     t.equal(await idOf(database.logOf('sample')), '4503599627370497')
+  })
+
+  t.test('a store without an id opens while a synchronous standby is away', async (t) => {
+    await idOf(database.logOf('upgraded'))
+    await database.deleteId('upgraded')
+    const awaitStandby = async (name: string) => {
+      await pool.query(`alter system set synchronous_standby_names = '${name}'`)
+      await pool.query('select pg_reload_conf()')
+      // The checkpointer puts the setting into effect.
+      await until(
+        async () =>
+          (await pool.query('show synchronous_standby_names')).rows[0].synchronous_standby_names === name,
+      )
+      await pool.query('checkpoint')
+    }
+    await awaitStandby('away')
+    t.teardown(() => awaitStandby(''))
+    t.type(await idOf(database.logOf('upgraded')), 'string')
   })
 
   t.test('a user who can write no row opens a store with and without an id', async (t) => {
