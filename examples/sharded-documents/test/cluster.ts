@@ -84,12 +84,12 @@ export async function openCluster(t: Test, execArgv: string[] = []) {
     wipe: (id: number) => rm(join(place.cwd, `data-${id}`), { recursive: true }),
     admin: async (...args: string[]) =>
       (await promisify(execFile)(process.execPath, [source('admin'), ...args], place)).stdout,
-    async move(partitionIndex: number, replicas: number[] | null) {
+    move: async (partitionIndex: number, replicas: number[] | null) => {
       const topics = [{ name: 'books', partitions: [{ partitionIndex, replicas }] }]
       await store.execute.alterPartitionReassignments({ topics })
     },
     /** Resolves when every move has ended, and every replica is in sync. */
-    async healed() {
+    healed: async () => {
       await store.barrier()
       await until(() =>
         shards().every(

@@ -8,7 +8,7 @@ import type { Sources } from '../src/views/view.ts'
 
 t.test("the log shows only the type of an application's record, and a comparison is refused", async (t) => {
   const keys = table(200, { secret: z.string() }, { key: 'secret' })
-  const add = command({ keys }, keys.fields, (tx, row) => void tx.keys.set(row))
+  const add = command({ keys }, keys.fields, (tx, row) => tx.keys.set(row))
   await using store = await openStore({ ...controller, keys, add }, { path: t.testdir() })
   await store.execute.add({ secret: 'hidden' })
   const sources = {

@@ -30,7 +30,7 @@ import { z } from 'zod'
 
 const base = defineController({ partitionsInTurn: 1 })
 const aliases = table(200, { alias: z.string(), topic: z.string() }, { key: 'alias' })
-const setAlias = command({ aliases }, aliases.fields, (tx, row) => void tx.aliases.set(row))
+const setAlias = command({ aliases }, aliases.fields, (tx, row) => tx.aliases.set(row))
 const createAliased = command({ ...base.createTopics.uses, aliases }, aliases.fields, (tx, row) => {
   const created = base.createTopics(tx, { topics: [{ name: row.topic, numPartitions: 3 }] })
   if (created instanceof Again) throw new Error('one topic takes one step')

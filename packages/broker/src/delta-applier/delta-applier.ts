@@ -65,7 +65,7 @@ export interface DeltaApplier<D extends Controller = Controller> {
 export function createDeltaApplier<D extends Controller = Controller>(
   options: DeltaApplierOptions<D>,
 ): DeltaApplier<D> {
-  return new OrderedApplier(options as unknown as DeltaApplierOptions) as unknown as DeltaApplier<D>
+  return new OrderedApplier(options)
 }
 
 const neverAborted = new AbortController().signal
