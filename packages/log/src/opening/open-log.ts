@@ -1,5 +1,6 @@
 import type { Batch } from '@quorate/base'
 import { withLegacyClock } from '../compat/legacy-clock.ts'
+import { LogError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { parseCreateOptions, parseOpenOptions } from '../options.ts'
 import type { CreateLogOptions, OpenLogOptions } from '../options.ts'
@@ -37,6 +38,8 @@ export async function openLog(options: OpenLogOptions): Promise<Log> {
       isWritable = await storage.engine?.mergeSmallSegments(storage.verifyTables)
   } catch (error) {
     await storage.release()
+    // Another opener has written, and freed chunks, during this opening.
+    if (error instanceof LogError && error.details['outdated'] === true) return openLog(again)
     throw error
   }
   if (isWritable === false) return log.close().then(() => openLog({ ...again, mergeOnOpen: false }))

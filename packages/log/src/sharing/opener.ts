@@ -14,6 +14,8 @@ interface Shared {
   /** The value of `writes` after the last write for a caller. */
   lastForCaller: number
   isLocked: boolean
+  /** The root's `closings` when the lock was last taken. */
+  lockedAt: number
   readonly waiting: (() => void)[]
 }
 
@@ -27,6 +29,7 @@ const volumesOfRoots = new WeakMap<RootDatabase, Map<string, Shared>>()
  * _outdated_, and never writes again.
  */
 export class Opener {
+  readonly #root: RootDatabase
   readonly #shared: Shared
   readonly #forget: () => void
   #seen: number
@@ -34,26 +37,33 @@ export class Opener {
 
   /** Create it before the volume is read. */
   constructor(database: LogDatabase, scope: Scope) {
-    const root = rootOf(database)
+    const root = (this.#root = rootOf(database))
     const volumes = volumesOfRoots.get(root) ?? new Map<string, Shared>()
     volumesOfRoots.set(root, volumes)
     const key = JSON.stringify([prefixOf(database), scope?.toWellFormed()])
+    const known = volumes.get(key)
+    // The holder's write has outlasted the database, as in a test that imitates a crash. All earlier openers are then outdated.
+    if (known?.isLocked === true && known.lockedAt < root.closings) {
+      known.lastForCaller = Infinity
+      volumes.delete(key)
+    }
     this.#shared = volumes.get(key) ?? {
       openers: 0,
       writes: 0,
       lastForCaller: 0,
       isLocked: false,
+      lockedAt: 0,
       waiting: [],
     }
     volumes.set(key, this.#shared)
-    this.#forget = () => volumes.delete(key)
+    this.#forget = () => volumes.get(key) === this.#shared && volumes.delete(key)
     this.#shared.openers += 1
     this.#seen = this.#shared.writes
   }
 
   /** It has seen every write. */
   get isCurrent(): boolean {
-    return this.#seen === this.#shared.writes
+    return this.#seen === this.#shared.writes && !this.isOutdated
   }
 
   get isOutdated(): boolean {
@@ -72,7 +82,7 @@ export class Opener {
   /** Takes the lock if it is free and this opener is current. */
   tryLock(): boolean {
     if (this.#shared.isLocked || !this.isCurrent) return false
-    this.#shared.isLocked = true
+    this.#take()
     return true
   }
 
@@ -126,7 +136,7 @@ export class Opener {
   wrote(isForCaller: boolean): void {
     this.#hasWritten = true
     this.#seen = this.#shared.writes += 1
-    if (isForCaller) this.#shared.lastForCaller = this.#seen
+    if (isForCaller) this.#shared.lastForCaller = Math.max(this.#shared.lastForCaller, this.#seen)
   }
 
   /** Call it once. */
@@ -137,7 +147,12 @@ export class Opener {
   async #acquire(): Promise<void> {
     const shared = this.#shared
     if (shared.isLocked) await new Promise<void>((resolve) => void shared.waiting.push(resolve))
-    shared.isLocked = true
+    this.#take()
+  }
+
+  #take(): void {
+    this.#shared.isLocked = true
+    this.#shared.lockedAt = this.#root.closings
   }
 }
 

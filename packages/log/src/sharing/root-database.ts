@@ -1,4 +1,6 @@
 import { readdir } from 'node:fs/promises'
+import { systemClock } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { writeSynced } from '../database.ts'
 import type { LogDatabase, Operation } from '../database.ts'
 import { LogError } from '../errors.ts'
@@ -8,20 +10,26 @@ import { beyondAll } from '../format/keys.ts'
 interface Level extends LogDatabase {
   readonly parent?: Level | null
   readonly prefix?: unknown
+  readonly hooks?: object
   readonly location?: unknown
-  once?(event: 'closed', listener: () => void): unknown
+  on?(event: 'closed', listener: () => void): unknown
 }
 
 /** LevelDB drops a request to flush if it groups that request with a concurrent write of the application. */
 const maxFlushAttempts = 64
 
-const roots = new WeakMap<LogDatabase, RootDatabase>()
+/** Milliseconds that a write waits for the concurrent ones while none ends. A caller's wrapper may hold one back, or make it wait for this write. */
+const maxWaitMs = 250
+
+const roots = new WeakMap<object, RootDatabase>()
 
 /** The database that stores the keys of `database`, which may be a sublevel. */
 export function rootOf(database: Level): RootDatabase {
   if (prefixOf(database) !== '') return rootOf(database.parent!)
-  if (!roots.has(database)) roots.set(database, new RootDatabase(database))
-  return roots.get(database)!
+  // Each abstract-level database has its own `hooks`, which a proxy passes on.
+  const identity = database.hooks ?? database
+  if (!roots.has(identity)) roots.set(identity, new RootDatabase(database))
+  return roots.get(identity)!
 }
 
 /** What precedes the keys of `database` in its root. */
@@ -37,20 +45,28 @@ export function prefixOf({ parent, prefix }: Level): string {
  * table, which replaces the file.
  */
 export class RootDatabase {
+  /** How often the database has closed. No write outlasts that. */
+  closings = 0
   readonly #level: Level
   #inFlight = 0
   /** Resolves when every write that has started has ended, and its failure is counted. */
   #ended: Promise<void> = Promise.resolve()
+  #successes = 0
   #failures = 0
   /** The number of failures whose write-ahead logs are gone. */
   #repaired = 0
   #flushing: Promise<void> | undefined
   /** Reads return a write that may be only in a torn file. */
   #showsUndurable = false
-  #awaitsClosing = false
 
   constructor(level: Level) {
     this.#level = level
+    level.on?.('closed', () => {
+      this.closings += 1
+      // The next opening of LevelDB begins a new write-ahead log.
+      this.#repaired = this.#failures
+      this.#ended = Promise.resolve()
+    })
   }
 
   /** Applies `operations` atomically to `database`, the root or a sublevel, and resolves when they are durable. */
@@ -72,26 +88,30 @@ export class RootDatabase {
     this.#inFlight += 1
     await writing
     // The threads report in any order, so a write that is still in flight may have failed before this one.
-    if (this.#inFlight > 0) await this.#ended
+    if (this.#inFlight > 0) await this.#awaitOthers()
     if (this.#repaired === this.#failures) return
     this.#showsUndurable = true
     await this.#repair()
   }
 
+  async #awaitOthers(): Promise<void> {
+    const ended = this.#ended
+    for (let seen = -1; seen < this.#successes;) {
+      seen = this.#successes
+      if ((await within(systemClock, maxWaitMs, ended, true)) !== true) return
+    }
+    // Taking a stalled write for failed is safe, and costs a flush.
+    this.#failures += 1
+  }
+
   readonly #succeeded = (): void => {
+    this.#successes += 1
     this.#inFlight -= 1
   }
 
   readonly #failed = (): void => {
     this.#inFlight -= 1
     this.#failures += 1
-    if (this.#awaitsClosing) return
-    this.#awaitsClosing = true
-    // The next opening of LevelDB begins a new write-ahead log.
-    this.#level.once?.('closed', () => {
-      this.#awaitsClosing = false
-      this.#repaired = this.#failures
-    })
   }
 
   async #repair(): Promise<void> {

@@ -114,3 +114,31 @@ t.test('while LevelDB keeps its torn file, writes fail until the database is reo
   await using reopened = await openLog({ database, name: 'b' })
   t.strictSame(await reopened.append(batches), [0])
 })
+
+t.test(
+  'a log behind a proxy keeps what it acknowledges after a failure in the database itself',
+  async (t) => {
+    const { root } = await setUp(t)
+    const database = new Proxy(root, {
+      get: (_, name) => Reflect.get(root, name)?.bind?.(root) ?? Reflect.get(root, name),
+    })
+    const log = await openLog({ database, name: 'b' })
+    await failOnce(t, root)
+    await log.append(batches)
+    await log.close()
+    t.equal(await endAfterRestart(root, 'b'), 1)
+  },
+)
+
+t.test('a write that never settles blocks no other log, and its own only until a reopening', async (t) => {
+  const { root, database } = await setUp(t)
+  const [a, b] = [await openLog({ database, name: 'a' }), await openLog({ database, name: 'b' })]
+  const torn = tearNextWrite(root, new Promise(() => undefined))
+  void a.append(batches)
+  await torn
+  await b.append(batches)
+  await b.close()
+  t.equal(await endAfterRestart(root, 'b'), 1)
+  await using successor = await openLog({ database, name: 'a' })
+  t.same(await successor.append(batches), [0])
+})
