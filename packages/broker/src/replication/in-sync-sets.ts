@@ -161,9 +161,10 @@ export class InSyncSets implements ChangeReader<Controller> {
   #mustRetry(proposal: IsrProposal, results: ReadonlyMap<string, PartitionAnswer>): boolean {
     const { topicId, partitionId, newIsr } = proposal
     const { error: refusal, partitionEpoch } = results.get(partitionKey(topicId, partitionId)) ?? {}
-    if (partitionEpoch === proposal.partitionEpoch)
-      return this.#options.proposer?.ignored?.(proposal) ?? false
-    if (refusal === undefined) return false
+    if (refusal === undefined)
+      return (
+        partitionEpoch === proposal.partitionEpoch && this.#options.proposer?.ignored?.(proposal) === true
+      )
     if (refusal === 'INELIGIBLE_REPLICA') this.#options.proposer?.rejected(proposal)
     const retry = !settledByMetadata.has(refusal)
     this.#options.logger.debug(
