@@ -20,7 +20,7 @@ for (let round = 1; round <= rounds; round++)
       const writing = new AbortController()
       const writers = ['a', 'b', 'c', 'd'].map(async (writer) => {
         for (let id = 0; !writing.signal.aborted; id++)
-          await cluster.write(`${writer}-${id}`).then(() => sleep(100))
+          await cluster.write(`${writer}-${id}`).then(() => sleep(250))
       })
       const outside = (shard: number) =>
         cluster.servers().filter((id) => !shards()[shard]!.replicas.includes(id))
