@@ -47,6 +47,7 @@ import { Observer } from '../node/metrics/observer.ts'
 import { StoreMeter } from '../node/metrics/store-meter.ts'
 import { Replica, type Step } from '../node/replica/replica.ts'
 import { MigrationRunner } from '../node/schema/migration-runner.ts'
+import { checkPackedEvents } from '../node/schema/check-packed-events.ts'
 import { SchemaGuard } from '../node/schema/schema-guard.ts'
 import { NodeTables } from '../node/tables/node-tables.ts'
 import type { Store } from './store.ts'
@@ -545,6 +546,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#catchUp.leadership(leadership.leaderId)
     this.#changes.leadership(leadership.leaderId)
     this.#given.archiver?.leadership(leadership.isOwn, leadership.leaderId !== undefined)
+    if (this.#term === undefined) return
+    const stored = {
+      replica: this.#replica,
+      history: this.eventHistory,
+      milestones: this.#published.milestones,
+    }
+    void checkPackedEvents({ ...options, ...stored }, this.#term.signal)
   }
 
   #onStep(step: Step): void {

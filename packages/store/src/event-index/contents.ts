@@ -31,7 +31,7 @@ export interface CheckpointHeader {
   readonly fingerprint: string
   /** Changes with the fields and the tags of its events. Release 0.4 stored none. */
   readonly events?: string | undefined
-  /** Changes with the types inside the packed values of its tables. Release 0.9 stored none. */
+  /** The types inside the packed values of its tables, as JSON. Release 0.9 stored none. */
   readonly packed?: string | undefined
   readonly offset: number
 }

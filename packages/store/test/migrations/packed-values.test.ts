@@ -1,7 +1,7 @@
 // Virtual time.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { silentLogger } from '@quorate/base'
+import { silentLogger, sleep, systemClock } from '@quorate/base'
 import t from 'tap'
 import { z } from 'zod'
 import {
@@ -88,11 +88,6 @@ t.test(
       [one({ cents: 5, quantity: 1 })],
     )
     t.same(warnings, [])
-    await read(
-      by((data) => data),
-      place,
-    )
-    t.match(warnings, [{ message: /quantity is missing.*the upcast of record id 1/ }])
     await t.rejects(
       read(holding('event', counted), place),
       refusal(/r\.v\.\*\.quantity is new and has a default.*upcast/),
@@ -180,14 +175,42 @@ t.test('without recorded types, a row that contradicts the definition only warns
   ])
 })
 
-t.test('so does an event, and the next write records the types', async (t) => {
-  const warnings = captureWarnings(t)
-  const place = inMemory()
-  await write(unrecording(holding('event', priced)), place, one({ cents: 1 }))
-  await write(holding('event', counted), place, one({ cents: 2 }))
-  t.match(warnings, [{ code: 'STORE_RULE_VIOLATED', message: /r\.v\.\*\.quantity is missing/ }])
-  await t.rejects(read(holding('event', banned), place), refusal(/cents was replaced/))
-})
+for (const options of [{}, { history: 'permanent' }]) {
+  /** What a store logs while it writes `v`, reads its events and idles. */
+  const logOf = async (definition: Any, place: Reopen, v: unknown): Promise<string[]> => {
+    const logged: string[] = []
+    const logger = { ...silentLogger, warn: ({ code }: Any, text: string) => logged.push(`${code} ${text}`) }
+    await using store = await open(definition, place, { ...options, logger })
+    await store.execute.put({ v })
+    await valuesIn(store)
+    await sleep(systemClock, 1000)
+    return logged
+  }
+
+  t.test(`so does an event, once, with ${JSON.stringify(options)}`, async (t) => {
+    const warnings = captureWarnings(t)
+    const place = backends['on a disk']!(t)
+    await logOf(unrecording(holding('event', priced)), place, one({ cents: 1 }))
+    t.match(await logOf(holding('event', counted), place, one({ cents: 2 })), [
+      /STORE_RULE_VIOLATED r\.v\.\*\.quantity is missing \(at offset 1\)/,
+    ])
+    t.same(await logOf(holding('event', counted), place, one({ cents: 3 })), [])
+    t.same(warnings, [], 'a read checks nothing')
+    await t.rejects(read(holding('event', banned), place), refusal(/cents was replaced/))
+  })
+
+  t.test(
+    `a loose key with a new type warns, unlike a removed enum value, with ${JSON.stringify(options)}`,
+    async (t) => {
+      const place = backends['on a disk']!(t)
+      const loose = (shape: z.ZodRawShape) => holding('event', z.looseObject(shape))
+      const is = z.enum(['a'])
+      await logOf(unrecording(loose({ is: z.enum(['a', 'b']) })), place, { is: 'b', flag: 1 })
+      t.same(await logOf(loose({ is }), place, { is: 'a' }), [])
+      t.match(await logOf(loose({ is, flag }), place, { is: 'a' }), [/r\.v\.flag is stored as number/])
+    },
+  )
+}
 
 t.test(
   'a quorum takes a widening node by node, and refuses the first node with an unsafe change',
@@ -224,6 +247,11 @@ for (const storage of ['memory', 'disk'] as const) {
       }
       await project(banned, { banned: true })
       t.same(await project(banned, {}), [one({ banned: true })], 'it resumes without a change')
+      t.same(
+        await project(mapOf({ banned: flag, flag }), {}),
+        [one({ banned: true })],
+        'and after a widening',
+      )
       t.same(await project(blocked, { blocked: true }), [one({ blocked: true })])
     },
   )
@@ -236,4 +264,15 @@ t.test('the recorded types have the format of version 1', async (t) => {
   const { schema, empty } = engineOf(holding('event', z.array(tree)))
   const sample = readFileSync(new URL('../fixtures/packed-types-1/recorded.txt', import.meta.url), 'utf8')
   t.equal(schema.update(undefined, empty, true), sample.trim())
+  const counts = z.record(z.email(), z.int())
+  let recorded: string | undefined
+  for (const shape of [
+    { counts, flag, text: flag.transform(String) },
+    { counts, text: flag.transform(String) },
+  ]) {
+    const engine = engineOf(holding('event', mapOf(shape), { writes: 'output' }))
+    recorded = engine.schema.update(recorded, engine.empty, true)
+  }
+  const narrowed = new URL('../fixtures/packed-types-1/narrowed.txt', import.meta.url)
+  t.equal(recorded, readFileSync(narrowed, 'utf8').trim())
 })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
 import t from 'tap'
+import { z } from 'zod'
 import { ByteReader } from '../../src/schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../src/schema/bytes/byte-writer.ts'
 import { codecOf } from '../../src/schema/codecs/schema.ts'
@@ -21,4 +22,41 @@ t.test('no schema contradicts its own type, or a value that it has written', asy
   t.doesNotThrow(() =>
     fc.assert(property, { numRuns: Number(process.env['RUNS'] ?? 300), includeErrorInReport: true }),
   )
+})
+
+t.test('nor does an output that zod does not hold to the declared type', async (t) => {
+  const s = z.string()
+  const n = z.number()
+  const cases: readonly (readonly [z.ZodType, unknown?])[] = [
+    [
+      z.record(
+        z.enum(['a']).transform((key) => key.toUpperCase()),
+        n,
+      ),
+      { a: 1 },
+    ],
+    [z.record(s.regex(/^a/), n).and(z.record(s.regex(/^b/), s)), { a: 1, b: 'x' }],
+    [
+      z
+        .object({ a: s })
+        .transform(() => ({ b: 1 }))
+        .and(z.record(s, s)),
+      { a: 'x' },
+    ],
+    [
+      s
+        .transform((text) => text || undefined)
+        .pipe(s.optional())
+        .prefault(''),
+    ],
+    [z.object({ a: n.default(1) }).default({} as never)],
+    [s.default(null as never)],
+    [s.optional().default(undefined as never)],
+    [n.catch(undefined as never), 'x'],
+  ]
+  for (const [x, input] of cases) {
+    const schema = z.object({ x })
+    t.equal(valueCheckOf(schema, true)(schema.parse({ x: input })), undefined)
+    t.match(valueCheckOf(schema, true)({ x: true }), /stored as boolean/)
+  }
 })

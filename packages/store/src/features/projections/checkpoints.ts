@@ -22,7 +22,7 @@ export interface CheckpointName {
   readonly fingerprint: string
   /** Changes with the fields and the tags of its events. */
   readonly events: string
-  /** Changes with the types inside the packed values of its tables. */
+  /** The types inside the packed values of its tables, as JSON. */
   readonly packed?: string | undefined
 }
 
@@ -84,7 +84,7 @@ export class Checkpoints implements ProjectionStorage {
     const header = index?.checkpoints.header(name)
     if (header?.fingerprint !== code.fingerprint || (header.events ?? code.events) !== code.events)
       return undefined
-    if ((header.packed ?? code.packed) !== code.packed) return undefined
+    if (!engine.schema.packed.covers(header.packed)) return undefined
     const loader = engine.loader()
     for await (const piece of this.#paced(index!.checkpoints.read(name))) loader.add(piece)
     return { state: loader.finish(), offset: header.offset }

@@ -89,7 +89,7 @@ export class DiskCheckpoints implements ProjectionStorage {
     const code = this.#code
     if (disk === undefined || header === undefined) return undefined
     if (known?.fingerprint !== code.fingerprint || known.events !== code.events) return undefined
-    if ((known.packed ?? code.packed) !== code.packed) return undefined
+    if (!engine.schema.packed.covers(known.packed)) return undefined
     const ids = await text(index!.checkpoints.read(name))
     if (!(JSON.parse(ids) as readonly unknown[]).includes(header.id)) return undefined
     const loader = engine.loader()

@@ -102,7 +102,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     this.#machine = new ProjectionMachine(projection)
     const { engine } = this.#machine
     const code = { projection, outline: engine.outline, query, after, catalog, taggers: options.taggers }
-    this.#nameCode = () => ({ ...checkpointNameOf(code), packed: engine.schema.packed.checksum })
+    this.#nameCode = () => ({ ...checkpointNameOf(code), packed: engine.schema.packed.text })
     this.#parts = {
       ...options,
       machine: this.#machine,

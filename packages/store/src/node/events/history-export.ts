@@ -8,7 +8,7 @@ import {
 import { erasuresFilter } from '../../protocol/history/erasure.ts'
 import type { HistoryState } from '../../protocol/history/history-state.ts'
 import type { Page, PageRequest, PageSource } from '../../protocol/history/pages.ts'
-import { everything } from '../../protocol/history/query.ts'
+import { everything, type Query } from '../../protocol/history/query.ts'
 import { TypeRegistry } from '../../protocol/history/type-registry.ts'
 import { ConsistentCopy } from '../../client/events/consistent-copy.ts'
 import type { ReadPage } from '../../client/events/erasures.ts'
@@ -57,11 +57,15 @@ export class HistoryExport {
     return { ...history, generations: this.#storesTags ? generations : undefined }
   }
 
-  /** Every event and erasure in a range of offsets, a page at a time. */
-  async *events(from: number, until: number): AsyncGenerator<readonly EventEntry[], void, undefined> {
+  /** Every event and erasure in a range of offsets, or those that match `query`, a page at a time. */
+  async *events(
+    from: number,
+    until: number,
+    query: Query = whole.query,
+  ): AsyncGenerator<readonly EventEntry[], void, undefined> {
     let after = from
     do {
-      const { entries, reached } = await this.#read({ ...whole, after, until })
+      const { entries, reached } = await this.#read({ ...whole, query, after, until })
       after = reached
       if (entries.length > 0) yield entries as readonly EventEntry[]
     } while (after < until)

@@ -35,7 +35,7 @@ export class LeaderTerm {
   readonly executor: CommandExecutor
   readonly #own: PeriodicCommands
   #time: LeaderUptime | undefined
-  #hasEnded = false
+  readonly #ended = new AbortController()
 
   constructor(options: LeaderTermOptions, number: number, folded: Folded, calls?: CallChecks) {
     const { engine, ordering, clock, random, logger, limits, time, disk, tables, meter, tracer } = options
@@ -44,7 +44,7 @@ export class LeaderTerm {
     // Most stores never use it, and confirming costs messages. Periodic commands run by this time.
     const up = (): number => {
       // A command may keep its `at`, and a timer that starts after the term would never be cancelled.
-      if (!this.#hasEnded) this.#time ??= new LeaderUptime(clock, couldAnswer)
+      if (!this.signal.aborted) this.#time ??= new LeaderUptime(clock, couldAnswer)
       return this.#time?.upMs ?? 0
     }
     if ([...engine.commands.values()].some(({ every }) => every !== undefined)) up()
@@ -70,8 +70,13 @@ export class LeaderTerm {
     this.#own = new PeriodicCommands(engine, clock, this.executor, options.periodic)
   }
 
+  /** Aborts when the term ends. */
+  get signal(): AbortSignal {
+    return this.#ended.signal
+  }
+
   end(): void {
-    this.#hasEnded = true
+    this.#ended.abort()
     this.#own.stop()
     this.#time?.stop()
     this.executor.end()

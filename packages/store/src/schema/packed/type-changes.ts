@@ -18,6 +18,24 @@ export interface TypeChange {
   readonly isNarrowing: boolean
   /** The new type only lacks fields or enum values. Every field that it declares has the primitive or container that it expects. */
   readonly onlyOmits: boolean
+  readonly suspects: readonly Suspect[]
+}
+
+/** A field that stored values must be checked for, because they could fit the new type and still be misread. */
+export interface Suspect {
+  /** The {@link signatureOf} its object in the new type. */
+  readonly within: string
+  readonly name: string
+  /** Another field has replaced it, it has gained a default, or it is new in an option of a union and has a default. */
+  readonly change: 'replaced' | 'defaulted' | 'appended'
+}
+
+/** What a widening leaves open. */
+export interface Widening {
+  /** It gives a type to a key that was untyped, which a stored value may have. */
+  readonly typesKey: boolean
+  /** It no longer names a field that stored values have. */
+  readonly forgetsField: boolean
 }
 
 /** Undefined if every value of the type `was` is, exactly as it is stored, a value of the type `now`. */
@@ -30,13 +48,28 @@ export function typeChangeOf(was: TypeTable, now: TypeTable): TypeChange | undef
     problem: misread ?? problem,
     isNarrowing: !lenient.hasFoundRename && new Comparison(now, was, false).ofTypes(0, 0) === undefined,
     onlyOmits: misread === undefined,
+    suspects: lenient.suspects,
   }
 }
 
-/** Decides whether one recursive type is a subtype of another. Each method returns the first problem. */
+/** Undefined if the change is no widening. */
+export function wideningOf(was: TypeTable, now: TypeTable): Widening | undefined {
+  const comparison = new Comparison(was, now, false)
+  return comparison.ofTypes(0, 0) === undefined ? comparison : undefined
+}
+
+/** The first problem between two nested types, other than an omitted field or enum value. */
+export function misreadingOf(was: TypeTable, from: TypeRef, now: TypeTable, to: TypeRef): string | undefined {
+  return new Comparison(was, now, false).ofTypes(from, to) && new Comparison(was, now, true).ofTypes(from, to)
+}
+
+/** Decides whether one recursive type is a subtype of another. Each method returns the first problem, and goes on to find every suspect. */
 class Comparison {
   /** The reverse comparison does not notice that two fields have swapped their names. */
   hasFoundRename = false
+  typesKey = false
+  forgetsField = false
+  readonly suspects: Suspect[] = []
   readonly #was: TypeTable
   readonly #now: TypeTable
   readonly #allowsOmissions: boolean
@@ -50,57 +83,118 @@ class Comparison {
     this.#allowsOmissions = allowsOmissions
   }
 
-  ofTypes(was: TypeRef, now: TypeRef): string | undefined {
-    if (typeof was !== 'number' || typeof now !== 'number') return this.#ofOptions(was, now)
-    const pair = `${was} ${now}`
+  ofTypes(was: TypeRef, now: TypeRef, allowsAbsence = false): string | undefined {
+    if (typeof was !== 'number' || typeof now !== 'number') return this.#ofOptions(was, now, allowsAbsence)
+    const pair = `${was} ${now} ${allowsAbsence}`
     if (this.#problems.has(pair) || this.#assumed.includes(pair)) return this.#problems.get(pair)
     const earlier = this.#assumed.push(pair) - 1
-    const problem = this.#ofOptions(was, now)
+    const problem = this.#ofOptions(was, now, allowsAbsence)
     if (problem === undefined) return undefined
     this.#assumed.length = earlier
     this.#problems.set(pair, problem)
     return problem
   }
 
-  #ofOptions(was: TypeRef, now: TypeRef): string | undefined {
+  #ofOptions(was: TypeRef, now: TypeRef, allowsAbsence: boolean): string | undefined {
     const before = optionsAt(this.#was, was)
     const after = optionsAt(this.#now, now)
-    for (const option of before) {
+    const problems = withBooleans(before).map((option) => {
       // Nothing is known about the output of a transform, so a later `.pipe(...)` is taken at its word.
-      if (option === 'undeclared' || after.some((other) => includes(other, option))) continue
+      if (option === 'undeclared' || after.some((other) => includes(other, option))) return undefined
+      if (option === 'undefined')
+        return allowsAbsence ? undefined : ' was optional, and is now required or has a default'
       const isAlike = (other: Option): boolean => kindOf(other) === kindOf(option)
       const alike = after.filter(isAlike)
-      if (typeof option !== 'string' && alike.length > 0) {
-        const candidates = alike as Container[]
-        const likeliest = candidates[before.filter(isAlike).indexOf(option)] ?? candidates[0]!
-        const problem = this.#ofContainers(option, likeliest)
-        if (problem === undefined) continue
-        // With omissions, almost any other option would fit.
-        if (this.#allowsOmissions || candidates.every((other) => this.#ofContainers(option, other)))
-          return problem
-      } else if (option === 'undefined') return ' was optional, and is now required or has a default'
-      else if (!this.#allowsOmissions || !alike.some((other) => typeof other === 'string'))
-        return ` changed from ${typeName(before)} to ${typeName(after)}`
+      if (typeof option !== 'string' && alike.length > 0)
+        return this.#ofUnion(
+          option,
+          before.filter(isAlike).filter((other) => typeof other !== 'string'),
+          alike as Container[],
+        )
+      if (this.#allowsOmissions && alike.some((other) => typeof other === 'string')) return undefined
+      return ` changed from ${typeName(before)} to ${typeName(after)}`
+    })
+    return problems.find(Boolean)
+  }
+
+  /** Compares `was`, which is one of `siblings`, with the options of its kind. */
+  #ofUnion(
+    was: Container,
+    siblings: readonly Container[],
+    candidates: readonly Container[],
+  ): string | undefined {
+    if (candidates.length === 1) return this.#ofContainers(was, candidates[0]!)
+    const possible = candidates.filter((other) => !areDisjoint(was, other))
+    const likeliest =
+      possible.length === 1 ? possible[0]! : (candidates[siblings.indexOf(was)] ?? candidates[0]!)
+    const appended = this.#ofAppendedDefault(was, siblings, possible)
+    const problem = this.#ofContainers(was, likeliest)
+    // With omissions, almost any other option would fit.
+    if (appended !== undefined || problem === undefined || this.#allowsOmissions) return appended ?? problem
+    const fits = (part: Container): boolean =>
+      possible.some((other) => !areDisjoint(part, other) && this.#ofContainers(part, other) === undefined)
+    // Each alternative of one field may belong to another option.
+    const fitsWhenSplit = (field: NamedField, i: number): boolean =>
+      typeof field.type !== 'number' &&
+      withBooleans(field.type).every((only) =>
+        fits({ ...was, fields: was.fields.with(i, { ...field, type: [only] }) }),
+      )
+    return fits(was) || was.fields.some(fitsWhenSplit) ? undefined : problem
+  }
+
+  /** An option that has gained a default would pass for a later, wider option, which zod does not choose for its values. */
+  #ofAppendedDefault(
+    was: Container,
+    siblings: readonly Container[],
+    candidates: readonly Container[],
+  ): string | undefined {
+    if (candidates.some((other) => signatureOf(other) === signatureOf(was))) return undefined
+    for (const now of candidates) {
+      const added = now.fields.filter(
+        ({ name, type, hasDefault }) =>
+          hasDefault && !fieldNamed(was, name) && !optionsAt(this.#now, type).includes('undefined'),
+      )
+      const fields = now.fields.filter((field) => !added.includes(field))
+      if (
+        was.fields.some(({ name }) => !fieldNamed(now, name)) ||
+        this.#ofContainers(was, { ...now, fields })
+      )
+        continue
+      const within = signatureOf(now)
+      if (siblings.some((other) => signatureOf(other) === within)) return undefined
+      for (const { name } of added) this.suspects.push({ within, name, change: 'appended' })
+      return added[0] && `.${added[0].name} is new and has a default`
     }
     return undefined
   }
 
   #ofContainers(was: Container, now: Container): string | undefined {
-    for (const field of now.fields) {
-      const problem = this.#ofField(was, field)
-      if (problem !== undefined) return `.${field.name}${problem}`
+    let first: string | undefined
+    const note = (step: string, problem: string | undefined): void => {
+      first ??= problem && `.${step}${problem}`
     }
+    for (const field of now.fields)
+      note(field.name, this.#ofField(was, field) ?? this.#ofDefault(was, now, field))
     const added = now.fields.find(({ name }) => fieldNamed(was, name) === undefined)
     for (const { name, type } of was.fields) {
       if (fieldNamed(now, name) !== undefined) continue
-      if (added !== undefined) return `.${name} was replaced by ${added.name}`
-      const problem = this.#ofUnnamed(type, now, true)
-      if (problem !== undefined) return `.${name}${problem}`
+      this.forgetsField = true
+      if (added !== undefined) this.suspects.push({ within: signatureOf(now), name, change: 'replaced' })
+      note(name, added === undefined ? this.#ofUnnamed(type, now, true) : ` was replaced by ${added.name}`)
     }
-    const ofKeys = was.key === undefined ? undefined : this.ofTypes(was.key, now.key!)
-    if (ofKeys !== undefined) return `.key${ofKeys}`
-    const ofRest = was.rest === undefined ? undefined : this.#ofUnnamed(was.rest, now, false)
-    return ofRest && `.*${ofRest}`
+    if (was.key !== undefined) note('key', this.ofTypes(was.key, now.key!))
+    if (was.rest !== undefined) note('*', this.#ofUnnamed(was.rest, now, false))
+    return first
+  }
+
+  /** Finds a new default that the types do not show, because one of them is the output of a transform. */
+  #ofDefault(was: Container, now: Container, { name, type, hasDefault }: NamedField): string | undefined {
+    const before = fieldNamed(was, name)
+    if (!hasDefault || before === undefined || before.hasDefault) return undefined
+    const wasOptional = before.mayBeAbsent ?? optionsAt(this.#was, before.type).includes('undefined')
+    if (!wasOptional || optionsAt(this.#now, type).includes('undefined')) return undefined
+    this.suspects.push({ within: signatureOf(now), name, change: 'defaulted' })
+    return ' was optional, and now has a default'
   }
 
   #ofField(was: Container, { name, type, formerNames, hasDefault }: NamedField): string | undefined {
@@ -113,17 +207,47 @@ class Comparison {
     if (before !== undefined) return this.ofTypes(before.type, type)
     if (!optionsAt(this.#now, type).includes('undefined'))
       return hasDefault ? ' is new and has a default' : ' is new and required'
-    return was.kind === 'array' && was.rest !== undefined ? this.ofTypes(was.rest, type) : undefined
+    if (was.rest === undefined) return undefined
+    if (was.kind === 'array' || !(was.hasKeyRule ?? optionsAt(this.#was, was.rest).includes('any')))
+      return this.ofTypes(was.rest, type)
+    this.typesKey = true
+    return undefined
   }
 
   /** Compares entries for which `now` has no field. */
   #ofUnnamed(was: TypeRef, now: Container, isField: boolean): string | undefined {
     const isOmitted = now.rest === undefined || (now.kind === 'object' && isField)
     if (this.#allowsOmissions && isOmitted) return undefined
-    return now.rest === undefined ? ' was removed' : this.ofTypes(was, now.rest)
+    return now.rest === undefined ? ' was removed' : this.ofTypes(was, now.rest, isField)
   }
 }
 
-function fieldNamed({ fields }: Container, name: string): NamedField | undefined {
+function withBooleans<T extends Option>(options: readonly T[]): (T | string)[] {
+  return options.flatMap((option): (T | string)[] =>
+    option === 'boolean' ? ['boolean:true', 'boolean:false'] : [option],
+  )
+}
+
+/** Whether a type has only literals. */
+export function isEnum(type: TypeRef | undefined): type is readonly string[] {
+  return typeof type === 'object' && type.every((option) => option.includes(':'))
+}
+
+/** Whether a discriminator tells the values of two containers apart. */
+export function areDisjoint(one: Container, other: Container): boolean {
+  return one.fields.some(({ name, type }) => {
+    if (!isEnum(type)) return false
+    const others = fieldNamed(other, name)?.type
+    return isEnum(others) && !type.some((option) => others.includes(option))
+  })
+}
+
+/** Identifies a container across type tables, by the names of its fields. */
+export function signatureOf({ fields }: Container): string {
+  return JSON.stringify(fields.map(({ name }) => name).toSorted())
+}
+
+/** The field of a container with this name. */
+export function fieldNamed({ fields }: Container, name: string): NamedField | undefined {
   return fields.find((field) => field.name === name)
 }

@@ -1,8 +1,11 @@
+import { isDeepStrictEqual } from 'node:util'
 import { isInstance } from '@quorate/base/internal'
 import { z } from 'zod'
-import type { Schema } from '../zod/walk.ts'
+import { defOf, type Schema } from '../zod/walk.ts'
+import { isEnum, signatureOf, type Suspect } from './type-changes.ts'
 import {
   type Container,
+  kindOf,
   literalOf,
   type NamedField,
   optionsAt,
@@ -22,8 +25,17 @@ export type ValueCheck = (value: unknown) => string | undefined
  * @param isStrict - also reports what a value may have from a compatible definition: unknown keys, former names that are in
  *   use again, and a missing output of a transform
  */
-export function valueCheckOf(schema: Schema, isStrict: boolean): ValueCheck {
-  return new CheckBuilder(typeTableOf(schema), isStrict).ofType(0)
+export function valueCheckOf(
+  schema: Schema,
+  isStrict: boolean,
+  suspects: readonly Suspect[] = [],
+): ValueCheck {
+  return new CheckBuilder(schema, isStrict ? 'strict' : 'lenient', suspects).ofType(0)
+}
+
+/** The check behind a warning. It also accepts an enum value that has been removed, since that is read correctly. */
+export function contradictionCheckOf(schema: Schema): ValueCheck {
+  return new CheckBuilder(schema, 'warning', []).ofType(0)
 }
 
 type Entries = Readonly<Record<string, unknown>>
@@ -32,10 +44,15 @@ class CheckBuilder {
   readonly #table: TypeTable
   readonly #isStrict: boolean
   readonly #built = new Map<TypeRef, ValueCheck>()
+  readonly #allowsAnyLiteral: boolean
+  readonly #suspects: readonly Suspect[]
+  readonly #fallbacks = new Map<TypeRef, readonly Schema[]>()
 
-  constructor(table: TypeTable, isStrict: boolean) {
-    this.#table = table
-    this.#isStrict = isStrict
+  constructor(schema: Schema, mode: 'strict' | 'lenient' | 'warning', suspects: readonly Suspect[]) {
+    this.#table = typeTableOf(schema, this.#fallbacks)
+    this.#isStrict = mode === 'strict'
+    this.#allowsAnyLiteral = mode === 'warning'
+    this.#suspects = suspects
   }
 
   ofType(ref: TypeRef): ValueCheck {
@@ -43,35 +60,70 @@ class CheckBuilder {
     if (built !== undefined) return built
     const options = optionsAt(this.#table, ref)
     const simple = new Set(options.filter((option) => typeof option === 'string'))
+    if (this.#allowsAnyLiteral) for (const option of simple) simple.add(kindOf(option))
     if (simple.has('bytes')) simple.add('buffer')
     if (simple.has('undeclared')) simple.add('any').add('undefined')
     const takesAny = simple.has('any')
     const containers: { readonly container: Container; readonly check: ValueCheck }[] = []
+    const appended: ValueCheck[] = []
     const checkType: ValueCheck = (value) => {
       const kind = kindOfValue(value)
       if (simple.size > 0 && simple.has(kind)) return undefined
       if (value === undefined) return ' is missing'
       if (takesAny) return undefined
       if (typeof value !== 'object' && simple.has(literalOf(value as string))) return undefined
+      const lacking = kind === 'object' ? appended.map((check) => check(value)).find(Boolean) : undefined
+      if (lacking !== undefined) return lacking
+      let candidates = containers.filter(({ container }) => container.kind === kind)
+      if (this.#allowsAnyLiteral && candidates.length > 1) {
+        // Where any literal is allowed, a discriminator rules nothing out by itself.
+        const selected = candidates.filter(
+          ({ container }) => isSelected(container, value as Entries) !== false,
+        )
+        if (selected.some(({ container }) => isSelected(container, value as Entries))) candidates = selected
+      }
       let problems: string[] | undefined
-      for (const { container, check } of containers) {
-        if (container.kind !== kind) continue
+      for (const { check } of candidates) {
         const problem = check(value)
         if (problem === undefined) return undefined
         problems ??= []
         problems.push(problem)
       }
       if (problems === undefined) return ` is stored as ${kind}, and not as ${typeName(options)}`
-      const scores = containers.flatMap(({ container }) =>
-        container.kind === kind ? [this.#likeness(container, value as Entries)] : [],
-      )
+      const scores = candidates.map(({ container }) => this.#likeness(container, value as Entries))
       return problems[scores.indexOf(Math.max(...scores))]
     }
-    if (typeof ref !== 'number') return withShortcut(ref, checkType)
-    this.#built.set(ref, checkType)
-    for (const container of options)
-      if (typeof container !== 'string') containers.push({ container, check: this.#ofContainer(container) })
-    return checkType
+    const fallbacks = this.#fallbacks.get(ref) ?? []
+    const checkValue: ValueCheck = (value) => {
+      const problem = checkType(value)
+      return problem === undefined || fallbacks.some((schema) => fallsBackTo(schema, value))
+        ? undefined
+        : problem
+    }
+    this.#built.set(ref, checkValue)
+    for (const container of options) {
+      if (typeof container === 'string') continue
+      containers.push({ container, check: this.#ofContainer(container) })
+      const names = this.#suspectsIn(container, 'appended')
+      if (names.length > 0) appended.push(this.#ofAppended(container, names))
+    }
+    return checkValue
+  }
+
+  #suspectsIn(container: Container, wanted: Suspect['change']): string[] {
+    return this.#suspects
+      .filter(({ within, change }) => change === wanted && within === signatureOf(container))
+      .map(({ name }) => name)
+  }
+
+  /** Reports a value that lacks only the new defaults of this option, even if another option accepts it. */
+  #ofAppended(container: Container, names: readonly string[]): ValueCheck {
+    const fields = container.fields.filter(({ name }) => !names.includes(name))
+    const check = this.#ofContainer({ ...container, fields })
+    return (value) => {
+      const missing = names.find((name) => !Object.hasOwn(value as Entries, name))
+      return missing !== undefined && check(value) === undefined ? `.${missing} is missing` : undefined
+    }
   }
 
   /** Ranks the options of a union, so that a message describes the one that the value was probably written as. */
@@ -90,6 +142,14 @@ class CheckBuilder {
       .toSorted((a, b) => Number(typeof a.type === 'number') - Number(typeof b.type === 'number'))
       .map((field) => this.#ofField(field, names))
     if (container.rest !== undefined || this.#isStrict) checks.push(this.#ofRest(container, names))
+    for (const name of this.#suspectsIn(container, 'replaced'))
+      checks.push((value) =>
+        Object.hasOwn(value as Entries, name)
+          ? `.${name} is stored, and the schema has replaced it`
+          : undefined,
+      )
+    for (const name of this.#suspectsIn(container, 'defaulted'))
+      checks.push((value) => ((value as Entries)[name] === undefined ? `.${name} is missing` : undefined))
     return (value) => {
       for (const check of checks) {
         const problem = check(value)
@@ -103,12 +163,7 @@ class CheckBuilder {
     const check = this.ofType(type)
     const former = formerNames.filter((each) => this.#isStrict || !names.has(each))
     const needsKey = this.#isStrict && !optionsAt(this.#table, type).includes('undefined')
-    const isSimple = former.length === 0 && !needsKey && !(name in Object.prototype)
     return (value) => {
-      if (isSimple) {
-        const problem = check((value as Entries)[name])
-        return problem && `.${name}${problem}`
-      }
       for (const each of former)
         if (Object.hasOwn(value as Entries, each)) return `.${name} is stored under its former name ${each}`
       const hasKey = Object.hasOwn(value as Entries, name)
@@ -138,12 +193,27 @@ class CheckBuilder {
   }
 }
 
-/** Accepts the most common values without `check`, because every event that is read comes this way. */
-function withShortcut(options: readonly string[], check: ValueCheck): ValueCheck {
-  if (options.includes('string')) return (value) => (typeof value === 'string' ? undefined : check(value))
-  if (options.includes('number')) return (value) => (typeof value === 'number' ? undefined : check(value))
-  const texts = new Set<unknown>(options.flatMap((option) => /^string:(.*)/s.exec(option)?.[1] ?? []))
-  return texts.size === 0 ? check : (value) => (texts.has(value) ? undefined : check(value))
+/** Whether a value has the literals of a container. Undefined if that has none. */
+function isSelected({ fields }: Container, value: Entries): boolean | undefined {
+  const matches = fields.flatMap(({ name, type }) =>
+    isEnum(type) ? [typeof value[name] !== 'object' && type.includes(literalOf(value[name] as string))] : [],
+  )
+  return matches.length === 0 ? undefined : matches.every(Boolean)
+}
+
+/** Whether the default or the `catch` of a schema writes exactly this value. */
+function fallsBackTo(schema: Schema, value: unknown): boolean {
+  const def = defOf(schema)
+  try {
+    const fallback: unknown =
+      def.type === 'catch'
+        ? def.catchValue({ value, input: value, issues: [], error: { issues: [] } })
+        : z.parse(schema, undefined)
+    return isDeepStrictEqual(structuredClone(fallback), structuredClone(value))
+  } catch {
+    // A fallback that throws has written nothing, so the caller reports the value.
+    return false
+  }
 }
 
 function firstProblem(step: string, items: Iterable<unknown>, check: ValueCheck): string | undefined {

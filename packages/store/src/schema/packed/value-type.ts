@@ -1,4 +1,4 @@
-import type { z } from 'zod'
+import { z } from 'zod'
 import { formerNamesOf } from '../definition/migration.ts'
 import { classOf, defOf, resolved, type Schema } from '../zod/walk.ts'
 
@@ -25,6 +25,8 @@ export interface Container<Ref = TypeRef> {
   readonly rest?: Ref | undefined
   /** The type of the keys of a map. */
   readonly key?: Ref | undefined
+  /** `rest` is that of a record that restricts its keys, so a given name may never have had this type. */
+  readonly hasKeyRule?: true | undefined
   /** In a loose record, `rest` applies only to the keys that this schema accepts. A function, so that JSON omits it. */
   readonly restKeys?: (() => Schema) | undefined
 }
@@ -36,13 +38,19 @@ export interface NamedField<Ref = TypeRef> {
   readonly formerNames?: readonly string[] | undefined
   /** A default is stored with each value. The flag tells a definition that adds one from a rollback to a required field. */
   readonly hasDefault?: true | undefined
+  /** The field is an optional input of a transform, so a stored value may lack it although its type does not say so. */
+  readonly mayBeAbsent?: true | undefined
 }
 
 /** The schemas that one value satisfies: several within an intersection. */
 type AllOf = readonly Schema[]
 
-/** Describes the outputs of a schema. It calls no default, transform or refinement. */
-export function typeTableOf(root: Schema): TypeTable {
+/**
+ * Describes the outputs of a schema. It calls no default, transform or refinement.
+ *
+ * @param fallbacks - receives the schemas with a default or a `catch`, by type. zod does not hold their values to that type
+ */
+export function typeTableOf(root: Schema, fallbacks?: Map<TypeRef, readonly Schema[]>): TypeTable {
   const table: (readonly Option[])[] = []
   const ids = new Map<Schema, number>()
   const indexes = new Map<string, number>()
@@ -52,16 +60,26 @@ export function typeTableOf(root: Schema): TypeTable {
     const id = schemas.map((schema) => ids.get(schema)).join()
     const known = indexes.get(id)
     if (known !== undefined) return known
-    const options = [...new Set(schemas.map((schema) => optionsOf(schema, [])).reduce(intersect))]
-    if (table.length > 0 && options.every((option) => typeof option === 'string')) return options
+    const found: Schema[] = []
+    const options = [...new Set(schemas.map((schema) => optionsOf(schema, [], found)).reduce(intersect))]
+    if (table.length > 0 && options.every((option) => typeof option === 'string')) {
+      fallbacks?.set(options, found)
+      return options
+    }
     const index = table.push([]) - 1
     indexes.set(id, index)
+    fallbacks?.set(index, found)
     table[index] = options.map((option) => (typeof option === 'string' ? option : linked(option)))
     return index
   }
   const linked = (container: Container<AllOf>): Container => ({
     ...container,
-    fields: container.fields.map((field) => ({ ...field, type: refOf(field.type) })),
+    fields: container.fields.map((field) => {
+      const type = refOf(field.type)
+      const isUndeclared = typeof type !== 'number' && type.includes('undeclared')
+      const mayBeAbsent = isUndeclared && field.type.every((schema) => schema._zod.optin === 'optional')
+      return { ...field, type, mayBeAbsent: mayBeAbsent || undefined }
+    }),
     rest: container.rest && refOf(container.rest),
     key: container.key && refOf(container.key),
   })
@@ -107,11 +125,12 @@ const classKinds = new Map<unknown, string>([
   [Map, 'map'],
 ])
 
-function optionsOf(schema: Schema, outer: readonly Schema[]): Option<AllOf>[] {
+function optionsOf(schema: Schema, outer: readonly Schema[], fallbacks: Schema[]): Option<AllOf>[] {
   // A union that has itself as an option gains no values from that.
   if (outer.includes(schema)) return []
-  const inner = (nested: Schema): Option<AllOf>[] => optionsOf(nested, [...outer, schema])
+  const inner = (nested: Schema): Option<AllOf>[] => optionsOf(nested, [...outer, schema], fallbacks)
   const def = defOf(schema)
+  if (def.type === 'default' || def.type === 'prefault' || def.type === 'catch') fallbacks.push(schema)
   switch (def.type) {
     case 'string':
     case 'number':
@@ -187,17 +206,41 @@ function restOf(schema: Schema | null | undefined): AllOf | undefined {
   return schema && defOf(schema).type !== 'never' ? [schema] : undefined
 }
 
+const absent = z.undefined()
+const untyped = z.unknown()
+const unions = new WeakMap<Schema, WeakMap<Schema, Schema>>()
+
+/** Always the same union for the same schemas, because recursion is recognized by identity. */
+function eitherOf(one: Schema, other: Schema): Schema {
+  if (!unions.has(one)) unions.set(one, new WeakMap())
+  const known = unions.get(one)!
+  if (!known.has(other)) known.set(other, z.union([one, other]))
+  return known.get(other)!
+}
+
 function recordOf({ keyType, valueType, mode, partial }: z.core.$ZodRecordDef): Container<AllOf> {
-  // A record whose keys are an enum has every one of them, unless it is partial.
-  const names = partial === true ? [] : [...(keyType._zod.values ?? [])]
-  const fields = names.map((name) => fieldOf([String(name), valueType]))
-  if (mode === 'loose') return { kind: 'object', fields, rest: [valueType], restKeys: () => keyType }
-  return { kind: 'object', fields, rest: fields.length === 0 ? [valueType] : undefined }
+  // A record whose keys are an enum has a field for each. The values of a pipe are its inputs, which are not stored.
+  const keys = optionsOf(keyType, [], [])
+  const names = keys.every((key) => key !== kindOf(key)) && keyType._zod.values ? (keys as string[]) : []
+  const isComplete = partial !== true && defOf(keyType).type !== 'pipe'
+  const fields = names
+    .map((key) => key.slice(key.indexOf(':') + 1))
+    .map((name) => (isComplete ? fieldOf([name, valueType]) : { name, type: [eitherOf(valueType, absent)] }))
+  if (mode === 'loose')
+    return { kind: 'object', fields, rest: [valueType], hasKeyRule: true, restKeys: () => keyType }
+  if (fields.length > 0) return { kind: 'object', fields }
+  const def = defOf(keyType)
+  const hasKeyRule = def.type !== 'string' || 'format' in def || Boolean(def.checks?.length)
+  return { kind: 'object', fields, rest: [valueType], hasKeyRule: hasKeyRule || undefined }
 }
 
 function intersect(left: readonly Option<AllOf>[], right: readonly Option<AllOf>[]): Option<AllOf>[] {
   return left.flatMap((one) =>
     right.flatMap((other): Option<AllOf>[] => {
+      // zod merges the output of a transform into the other side, with whatever keys it has.
+      const declared = one === 'undeclared' ? other : other === 'undeclared' ? one : undefined
+      if (typeof declared === 'object' && declared.kind === 'object')
+        return [{ ...declared, rest: [untyped] }]
       if (includes(one, other)) return [other]
       if (includes(other, one)) return [one]
       if (typeof one === 'string' || typeof other === 'string' || one.kind !== other.kind) return []
@@ -210,6 +253,7 @@ function merged(one: Container<AllOf>, other: Container<AllOf>): Container<AllOf
   const byName = Map.groupBy([...one.fields, ...other.fields], ({ name }) => name)
   // A side whose type applies to only some keys says nothing about the keys of the other side.
   const limited = [one, other].find(({ restKeys }) => restKeys !== undefined)
+  const hasKeyRule = one.hasKeyRule ?? other.hasKeyRule
   return {
     kind: one.kind,
     fields: Array.from(byName, ([name, fields]) => ({
@@ -218,7 +262,11 @@ function merged(one: Container<AllOf>, other: Container<AllOf>): Container<AllOf
       formerNames: both(fields[0]?.formerNames, fields[1]?.formerNames),
       hasDefault: fields.some(({ hasDefault }) => hasDefault) || undefined,
     })),
-    rest: limited?.rest ?? both(one.rest, other.rest),
+    rest:
+      hasKeyRule && one.rest && other.rest
+        ? [eitherOf(one.rest[0]!, other.rest[0]!)]
+        : both(one.rest, other.rest),
+    hasKeyRule,
     key: both(one.key, other.key),
     restKeys: limited?.restKeys,
   }

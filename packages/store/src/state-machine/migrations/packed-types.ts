@@ -1,15 +1,25 @@
 import { crc32 } from 'node:zlib'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { changeAdvice, latestFields, latestVersion } from '../../schema/evolution/outline-changes.ts'
+import { revivedProblemOf } from '../../schema/packed/earlier-types.ts'
 import { packedPlacesIn } from '../../schema/packed/packed-places.ts'
-import { type TypeChange, typeChangeOf } from '../../schema/packed/type-changes.ts'
+import { type TypeChange, typeChangeOf, wideningOf } from '../../schema/packed/type-changes.ts'
 import type { TypeTable } from '../../schema/packed/value-type.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
 import { DataHandler } from '../parts/data-handler.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
 import { TableHandler } from '../parts/table-handler.ts'
 import { MigratingTableHandler } from './migrating-table-handler.ts'
-import { type RecordedSchema, withWriter } from './recorded-schema.ts'
+import { PackedRecords } from './packed-records.ts'
+import {
+  decodeRecordedSchema,
+  type RecordedSchema,
+  type RecordedType,
+  withWriter,
+} from './recorded-schema.ts'
+
+/** How many former types are recorded for one place. */
+const maxEarlierTypes = 16
 
 /** An outline whose parts also have the types of their packed values, by place. */
 type TypedOutline = Readonly<
@@ -41,9 +51,11 @@ interface Place {
 export class PackedTypes {
   readonly #outline: Outline
   readonly #places: readonly Place[]
+  readonly #handlers: readonly PartHandler[]
 
   constructor(handlers: readonly PartHandler[], outline: Outline) {
     this.#outline = outline
+    this.#handlers = handlers
     this.#places = handlers.flatMap(placesOf)
   }
 
@@ -55,9 +67,33 @@ export class PackedTypes {
     return outline
   }
 
-  /** Identifies these types. Undefined if there are none. */
-  get checksum(): string | undefined {
-    return this.#places.map(({ checksum }) => checksum).join() || undefined
+  /** These types by place, as JSON. Undefined if there are none. */
+  get text(): string | undefined {
+    if (this.#places.length === 0) return undefined
+    return JSON.stringify(Object.fromEntries(this.#places.map(({ key, type }) => [key, type])))
+  }
+
+  /** Whether each type equals or widens the one in an older {@link text}. */
+  covers(text: string | undefined): boolean {
+    const older = JSON.parse(text ?? '{}') as Readonly<Record<string, TypeTable>>
+    return this.#places.every(({ key, type }) => older[key] === undefined || wideningOf(older[key], type))
+  }
+
+  /** A check of the events and folds that were written without recorded types, or whose untyped keys now have a type, if any. */
+  unprovenRecords(recorded: string | undefined): PackedRecords | undefined {
+    if (this.#places.length === 0) return undefined
+    const { outline, packed } = decodeRecordedSchema(recorded ?? '{}')
+    const places = this.#places.filter(({ id, key, field, type, checksum }) => {
+      const was = packed[key]
+      if (was !== undefined) return !was.writers.includes(checksum) && wideningOf(was.type, type)?.typesKey
+      const part = outline[id]
+      return part === undefined ? recorded === undefined : field < latestFields(part).length
+    })
+    const records = new PackedRecords(
+      this.#handlers.flatMap((handler) => (handler instanceof DataHandler ? [handler] : [])),
+      (id, field) => places.some((place) => place.id === id && place.field === field),
+    )
+    return records.typeIds.size === 0 ? undefined : records
   }
 
   /** Every change since `older` that is not a widening. */
@@ -112,10 +148,16 @@ export class PackedTypes {
       if (version !== written || version !== latestVersion(this.#outline[id]!)) continue
       if (unsafeChange(place, stored) !== undefined && !(hasPassed && this.#hasRows(place))) continue
       const was = packed[key] ?? { type, writers: [] }
-      // Events keep their wider type for good. Rows do until they have passed the narrower one.
+      const writers = withWriter(was.writers, checksum)
+      if (!this.#hasRows(place)) {
+        const earlier = earlierTypes(was, type)
+        packed[key] = { type, ...(earlier.length > 0 && { earlier }), writers }
+        continue
+      }
+      // Rows keep their wider type until they have passed the narrower one.
       const keepsType =
         typeChangeOf(was.type, type)?.isNarrowing === true && unsafeChange(place, stored) === undefined
-      packed[key] = { type: keepsType ? was.type : type, writers: withWriter(was.writers, checksum) }
+      packed[key] = { type: keepsType ? was.type : type, writers }
     }
     return packed
   }
@@ -135,10 +177,23 @@ export class PackedTypes {
   }
 }
 
+/** The recorded types that must be remembered once `type` has replaced the latest. */
+function earlierTypes(was: RecordedType, type: TypeTable): TypeTable[] {
+  const distinct = new Map([...(was.earlier ?? []), was.type].map((each) => [JSON.stringify(each), each]))
+  distinct.delete(JSON.stringify(type))
+  return [...distinct.values()]
+    .filter((each) => wideningOf(each, type)?.forgetsField ?? true)
+    .slice(-maxEarlierTypes)
+}
+
 /** The change from the recorded type, unless it is a widening, a rollback, or omits only optional fields and enum values. */
 function unsafeChange({ key, type, checksum }: Place, { packed }: RecordedSchema): TypeChange | undefined {
   const was = packed[key]
   if (was === undefined || was.writers.at(-1) === checksum) return undefined
+  for (const earlier of was.writers.includes(checksum) ? [] : (was.earlier ?? [])) {
+    const problem = revivedProblemOf(earlier, was.type, type)
+    if (problem !== undefined) return { problem, isNarrowing: false, onlyOmits: false, suspects: [] }
+  }
   const change = typeChangeOf(was.type, type)
   if (change === undefined) return undefined
   const { isNarrowing, onlyOmits } = change

@@ -10,14 +10,23 @@ export interface RecordedSchema {
   readonly outline: Outline
   /** By record id and field: the fingerprint of the rules that the last writer enforced. */
   readonly rules: Rules
-  /** By place: the type that covers the stored packed values, and checksums of the last few types that wrote them. */
-  readonly packed: Readonly<Record<string, { readonly type: TypeTable; readonly writers: readonly string[] }>>
+  /** By place. */
+  readonly packed: Readonly<Record<string, RecordedType>>
   /** Checksums of the last few definitions that wrote, oldest first. Returning to one of them is a rollback. */
   readonly writers: readonly string[]
   /** The checksum of a definition that has written although the stored rows have not passed its new rules. `rules` lacks those. */
   readonly unverified?: string | undefined
   /** The record ids of the events that any definition has given a mask. Absent if there are none. */
   readonly masked?: readonly string[] | undefined
+}
+
+/** What the log says about the packed values in one place. */
+export interface RecordedType {
+  readonly type: TypeTable
+  /** For an event or a fold: former types that say something about the stored values which `type` does not, oldest first. */
+  readonly earlier?: readonly TypeTable[]
+  /** Checksums of the last few types that wrote. */
+  readonly writers: readonly string[]
 }
 
 /** Fingerprints by record id, then by field. */

@@ -4,7 +4,7 @@ import type { PartShape, Shape } from '../../schema/codecs/shape.ts'
 import { latestFields, migrationAdvice } from '../../schema/evolution/outline-changes.ts'
 import { changeOf, losesDefault } from '../../schema/evolution/shape-changes.ts'
 import type { TypeChange } from '../../schema/packed/type-changes.ts'
-import { type ValueCheck, valueCheckOf } from '../../schema/packed/value-check.ts'
+import { contradictionCheckOf, type ValueCheck, valueCheckOf } from '../../schema/packed/value-check.ts'
 import { fingerprintOf } from '../../schema/zod/fingerprint.ts'
 import { violationOf } from '../../schema/zod/parse.ts'
 import { storedSchema } from '../../schema/zod/variants.ts'
@@ -150,7 +150,11 @@ function packedCheckOf(schema: Schema, changes: readonly TypeChange[]): ValueChe
   if (changes.length === 0) return undefined
   // After a narrowing, an unknown key is an optional field of the wider definition.
   const isStrict = changes.some(({ isNarrowing }) => !isNarrowing)
-  return valueCheckOf(schema, isStrict)
+  return valueCheckOf(
+    schema,
+    isStrict,
+    changes.flatMap(({ suspects }) => suspects),
+  )
 }
 
 /** Checks the chosen fields of a table or a value against their types. It yields once for each row, and ends with the first warning. */
@@ -162,13 +166,13 @@ export function* contradictionsOf(
   const { name, part } = handler.slot
   const consequence = 'An earlier definition wrote it, and readers get a packed value unchanged'
   if (part.kind === 'value' && isChosen(0)) {
-    const problem = valueCheckOf(part.schema as Schema, false)(image)
+    const problem = contradictionCheckOf(part.schema as Schema)(image)
     yield problem && `${name}${problem}. ${consequence}; set the value again`
   }
   if (!(handler instanceof TableHandler)) return
   const checks = handler.fields.fields
     .filter((_, i) => isChosen(i))
-    .map((field) => [field.name, valueCheckOf(field.schema as Schema, false)] as const)
+    .map((field) => [field.name, contradictionCheckOf(field.schema as Schema)] as const)
   if (checks.length === 0) return
   for (const row of image as Iterable<AnyRow>) {
     for (const [field, check] of checks) {

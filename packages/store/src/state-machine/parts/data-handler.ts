@@ -8,7 +8,6 @@ import { action, typeBytesOf } from '../../schema/record.ts'
 import { fieldsCodecOf } from '../../schema/codecs/schema.ts'
 import { convertingObjectOf } from '../../schema/zod/conversions.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
-import { packedWarningOf } from './packed-warning.ts'
 import type { Shown } from './part-handler.ts'
 
 /** The records of what happened: data, without a place in a table. */
@@ -18,7 +17,6 @@ export class DataHandler {
   readonly fields: FieldsCodec
   readonly #action: number
   readonly #type: Uint8Array
-  readonly #checkPacked: ReturnType<typeof packedWarningOf>
 
   /** @throws ValueError */
   constructor(slot: Slot, declared: Declared, itsAction: number) {
@@ -27,9 +25,6 @@ export class DataHandler {
     this.converting = convertingObjectOf(declared.fields)
     this.#action = itsAction
     this.#type = typeBytesOf(slot)
-    const advice =
-      'widen the schema so that it describes the stored records too, and convert events with an upcast'
-    this.#checkPacked = packedWarningOf(slot.name, this.fields, advice)
   }
 
   show(itsAction: number, count: number, from: ByteReader): Shown {
@@ -49,8 +44,6 @@ export class DataHandler {
     if (itsAction !== action.tell && itsAction !== action.fold) {
       throw new UnreadableBytesError(`action ${itsAction} does not fit an event`)
     }
-    const data = this.fields.read(from, count)
-    this.#checkPacked?.(data)
-    return data
+    return this.fields.read(from, count)
   }
 }

@@ -13,7 +13,6 @@ import { checkChange, violationOf } from '../../schema/zod/parse.ts'
 import { storedSchema } from '../../schema/zod/variants.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
 import { DataHandler } from './data-handler.ts'
-import { packedWarningOf } from './packed-warning.ts'
 import type { Access, Folding, PartHandler, Shown } from './part-handler.ts'
 
 const scratch = new ByteWriter()
@@ -34,7 +33,6 @@ export class EventHandler extends DataHandler implements PartHandler {
   readonly keepsData: boolean
   readonly #follow: Followed['follow'] | undefined
   readonly #currentFields: FieldsCodec | undefined
-  readonly #checkUpcast: ReturnType<typeof packedWarningOf>
 
   /** @throws ValueError */
   constructor(slot: Slot, event: Event<Any> & Partial<Followed> & Indexed) {
@@ -48,8 +46,6 @@ export class EventHandler extends DataHandler implements PartHandler {
     this.keepsData = event.tags !== undefined && event.follow === undefined && event.readAs === undefined
     this.#follow = event.follow
     this.#currentFields = event.readAs && fieldsCodecOf(event.readAs.event)
-    const advice = `the upcast of record id ${this.typeId} must return it in the current form, with its defaults`
-    this.#checkUpcast = this.#currentFields && packedWarningOf(slot.name, this.#currentFields, advice)
     const changes = event.follow !== undefined
     const uses = Array.from(slotsUsed(slot.scope, event.uses), ({ ids }) => ids.join('.')).toSorted()
     this.shape = { kind: 'event', changes, ...(changes && { uses }), fields: this.storedFields }
@@ -138,8 +134,6 @@ export class EventHandler extends DataHandler implements PartHandler {
     const data = this.up?.(stored as never)
     scratch.length = 0
     const count = this.#currentFields.write(scratch, data, 'stored')
-    const current = this.#currentFields.read(new ByteReader().reset(scratch.written()), count)
-    this.#checkUpcast?.(current)
-    return current
+    return this.#currentFields.read(new ByteReader().reset(scratch.written()), count)
   }
 }
