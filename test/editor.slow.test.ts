@@ -29,3 +29,18 @@ t.test('"go to definition" finds a command', async (t) => {
     { textSpan: { start: program.indexOf('deposit') } },
   ])
 })
+
+t.test("erased types keep zod's signatures, and a key does not include the text of its rule", async (t) => {
+  const source = project.createSourceFile(
+    join(file, '..', 'erased.ts'),
+    `import { z } from 'zod'
+    import { event, table, value } from './src/core.ts'
+    const refined = (null! as Parameters<typeof value>[1]).refine((x) => !x).isOptional()
+    const parsed = (null! as ReturnType<typeof event>).fields['a']!.safeParse(1).success
+    const key = [table(1, { id: z.string(), note: z.string().optional() }, {} as any).key].flat()`,
+  )
+  t.same(
+    source.getVariableDeclarations().map((each) => each.getType().getText()),
+    ['boolean', 'boolean', '"id"[]'],
+  )
+})

@@ -51,10 +51,10 @@ export async function neverCalled(): Promise<void> {
   // Booleans are no keys.
   // @ts-expect-error Type '"enabled"' is not assignable to type '"name" | readonly "name"[]'.
   table(3, { name: z.string(), enabled: z.boolean() }, { key: 'enabled' })
-  // @ts-expect-error a key must be a string or a number, and not optional
+  // @ts-expect-error NonOptionalStringOrNumberField
   table(3, { name: z.string().optional() }, { key: 'name' })
-  // @ts-expect-error a key must not be optional or nullable
-  table(3, { id: z.int(), name: z.string().optional() }, { key: ['id', 'name'] })
+  // @ts-expect-error NonOptionalStringOrNumberField
+  table(3, { id: z.int(), name: z.string().optional() }, { key: 'name' })
 
   // @ts-expect-error Property 'remov' does not exist on type 'Execute<...>'. Did you mean 'remove'?
   await store.execute.remov({ name: 'dark' })

@@ -21,7 +21,7 @@ import type {
   Uses,
   Value,
 } from './parts.ts'
-import { type AnyFields, type AnySchema, declared, type FieldsOrObject } from './fields.ts'
+import { type AnyFields, declared, type FieldsOrObject } from './fields.ts'
 import type { EventOptions, Indexed } from './events.ts'
 import type { Migration } from './migration.ts'
 import type { Rows } from './rows.ts'
@@ -38,12 +38,18 @@ const tableOptions: ReadonlySet<string> = new Set([
   'writes',
 ])
 
-/** Has the compiler's message state the rule for keys, if a table has an optional field or none that can be a key. */
-type KeyRule<F extends AnyFields> = [KeyField<F>] extends [never]
-  ? 'a key must be a string or a number, and not optional'
-  : [Extract<z.output<F[keyof F]>, null | undefined>] extends [never]
-    ? never
-    : string & { 'a key must not be optional or nullable': never }
+/** The possible keys. Both branches are the same type, but the compiler's message for the second states the rule. */
+type KeyOption<F extends AnyFields> = [Extract<z.output<F[keyof F]>, null | undefined>] extends [never]
+  ? KeyField<F> | readonly KeyField<F>[]
+  : NonOptionalStringOrNumberField<F>
+type NonOptionalStringOrNumberField<F extends AnyFields> = KeyField<F> | readonly KeyField<F>[] | NoKey<F>
+
+/** Keeps the name in the message if no field can be a key. It is `never` for every valid table. */
+type NoKey<F extends AnyFields> = string extends keyof F
+  ? never
+  : [KeyField<F>] extends [never]
+    ? 'no field can be a key'
+    : never
 
 /**
  * A table: rows by key. `id` identifies its records in the log, and must never be reused.
@@ -55,7 +61,7 @@ type KeyRule<F extends AnyFields> = [KeyField<F>] extends [never]
 export function table<
   const Id extends number,
   F extends AnyFields,
-  const K extends KeyField<F> | KeyRule<F> | readonly (KeyField<F> | KeyRule<F>)[],
+  const K extends KeyOption<F>,
   Own extends Rows<KeyOf<F, K>, Row<F>> | undefined = undefined,
   const Index extends IndexField<F> | KeyField<F> | readonly (IndexField<F> | KeyField<F>)[] = never,
   const Unique extends IndexField<F> | readonly IndexField<F>[] = never,
@@ -108,7 +114,7 @@ export function table<
 }
 
 /** Declares a single value: `value(2, z.int(), 0)`. It is `initial` until a record sets it. */
-export function value<T extends AnySchema, Writes extends 'output' | undefined = undefined>(
+export function value<T extends z.ZodType, Writes extends 'output' | undefined = undefined>(
   id: number,
   schema: T,
   initial: z.output<T>,

@@ -10,9 +10,23 @@ export type Fields = Readonly<Record<string, z.ZodType>>
  * `z.ZodType` as the constraint of a type parameter. With `z.ZodType` itself, an editor compares the signatures of all of zod's
  * methods after each keystroke. Unlike `z.core.$ZodType`, this type is assignable to `z.ZodType`, which a caller's `infer` needs.
  */
-export type AnySchema = {
-  [Name in keyof z.ZodType]: Name extends '_zod' | '_input' | '_output' | 'parse' ? z.ZodType[Name] : Any
+type AnySchema = {
+  [Name in keyof z.ZodType]: Name extends CheapMember ? z.ZodType[Name] : Any
 }
+
+/** The members that keep their types. The methods that return another schema are the costly ones. */
+type CheapMember =
+  | '_zod'
+  | '_input'
+  | '_output'
+  | '_def'
+  | 'def'
+  | 'type'
+  | 'description'
+  | 'isOptional'
+  | 'isNullable'
+  | 'spa'
+  | `${'parse' | 'encode' | 'decode' | 'safe'}${string}`
 
 /** {@link Fields} as the constraint of a type parameter. See {@link AnySchema}. */
 export type AnyFields = Readonly<Record<string, AnySchema>>

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { defOf, type Schema } from '../zod/walk.ts'
-import { type AnyFields, type AnySchema, type Declared, declared, type FieldsOrObject } from './fields.ts'
+import { type AnyFields, type Declared, declared, type FieldsOrObject } from './fields.ts'
 import type { Any } from './any.ts'
 import type { NewRow, Row } from './row-types.ts'
 import { givenWrites, type WritesOption } from './writes.ts'
@@ -56,7 +56,7 @@ const formerNames = new WeakMap<Schema, readonly string[]>()
  *
  *     table(1, { id: z.string(), blocked: renamedFrom('banned', z.boolean()) }, { key: 'id' })
  */
-export function renamedFrom<T extends AnySchema>(name: string, schema: T): T {
+export function renamedFrom<T extends z.ZodType>(name: string, schema: T): T {
   // A copy, so that other uses of `schema` do not get the name.
   const copy = z.core.clone(schema)
   Object.assign(copy._zod.bag, schema._zod.bag)

@@ -1,5 +1,5 @@
 import type { Any } from './any.ts'
-import type { AnyFields, AnySchema, Declared, Fields } from './fields.ts'
+import type { AnyFields, Declared, Fields } from './fields.ts'
 import type { Migration } from './migration.ts'
 import type { FieldNames, KeyOf, NewRow, OutputRow, ParsedRow, Row } from './row-types.ts'
 import type { RowChange } from './rows.ts'
@@ -81,7 +81,7 @@ export interface Table<
 export type AnyTable = Table<Fields, FieldNames, number, unknown>
 
 /** A single value. */
-export interface Value<T extends AnySchema> {
+export interface Value<T extends z.ZodType> {
   readonly kind: 'value'
   readonly id: number
   readonly schema: T
