@@ -35,6 +35,12 @@ const opened: Readonly<Record<string, Sequence>> = {
     object({ s: a }),
     object({ s: a, note }),
   ],
+  'a field together with a removed enum value': [{ s: 'a' }, object({ s: a.or(b) }), object({ s: a, note })],
+  'an enum value together with a dropped field': [
+    { s: 'a', note: 'x' },
+    object({ s: a, note }),
+    object({ s: a.or(b) }),
+  ],
   'an enum value after a narrowing': [{ s: 'a' }, object({ s }), object({ s: a }), object({ s: a.or(b) })],
   'another field after a rollback': [{}, object({}), object({ note }), object({}), object({ count })],
   'a field after the rollback of null': [

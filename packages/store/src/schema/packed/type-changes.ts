@@ -18,6 +18,8 @@ export interface TypeChange {
   readonly isNarrowing: boolean
   /** The new type only lacks fields or enum values. Every field that it declares has the primitive or container that it expects. */
   readonly onlyOmits: boolean
+  /** Apart from widenings, the new type only lacks optional fields or enum values. */
+  readonly isHarmless: boolean
   readonly suspects: readonly Suspect[]
 }
 
@@ -44,10 +46,12 @@ export function typeChangeOf(was: TypeTable, now: TypeTable): TypeChange | undef
   if (problem === undefined) return undefined
   const lenient = new Comparison(was, now, true)
   const misread = lenient.ofTypes(0, 0)
+  const isNarrowing = !lenient.hasFoundRename && new Comparison(now, was, false).ofTypes(0, 0) === undefined
   return {
     problem: misread ?? problem,
-    isNarrowing: !lenient.hasFoundRename && new Comparison(now, was, false).ofTypes(0, 0) === undefined,
+    isNarrowing,
     onlyOmits: misread === undefined,
+    isHarmless: misread === undefined && (isNarrowing || !lenient.dropsRequired),
     suspects: lenient.suspects,
   }
 }
@@ -69,6 +73,7 @@ class Comparison {
   hasFoundRename = false
   typesKey = false
   forgetsField = false
+  dropsRequired = false
   readonly suspects: Suspect[] = []
   readonly #was: TypeTable
   readonly #now: TypeTable
@@ -179,9 +184,11 @@ class Comparison {
     for (const { name, type } of was.fields) {
       if (fieldNamed(now, name) !== undefined) continue
       this.forgetsField = true
+      this.dropsRequired ||= !optionsAt(this.#was, type).includes('undefined')
       if (added !== undefined) this.suspects.push({ within: signatureOf(now), name, change: 'replaced' })
       note(name, added === undefined ? this.#ofUnnamed(type, now, true) : ` was replaced by ${added.name}`)
     }
+    this.dropsRequired ||= was.rest !== undefined && now.rest === undefined
     if (was.key !== undefined) note('key', this.ofTypes(was.key, now.key!))
     if (was.rest !== undefined) note('*', this.#ofUnnamed(was.rest, now, false))
     return first

@@ -73,10 +73,12 @@ export class PackedTypes {
     return JSON.stringify(Object.fromEntries(this.#places.map(({ key, type }) => [key, type])))
   }
 
-  /** Whether each type equals or widens the one in an older {@link text}. */
+  /** Whether each type reads the values of the one in an older {@link text}. */
   covers(text: string | undefined): boolean {
     const older = JSON.parse(text ?? '{}') as Readonly<Record<string, TypeTable>>
-    return this.#places.every(({ key, type }) => older[key] === undefined || wideningOf(older[key], type))
+    return this.#places.every(
+      ({ key, type }) => older[key] === undefined || typeChangeOf(older[key], type)?.isHarmless !== false,
+    )
   }
 
   /** A check of the events and folds that were written without recorded types, or whose untyped keys now have a type, if any. */
@@ -109,7 +111,7 @@ export class PackedTypes {
   problems(stored: RecordedSchema): string[] {
     return this.#places.flatMap((place) => {
       const change = this.#hasRows(place) ? undefined : unsafeChange(place, stored)
-      if (change === undefined) return []
+      if (change === undefined || change.isHarmless) return []
       // A migration may leave out the fields that it drops.
       if (this.#outline[place.id]!.kind === 'table' && change.onlyOmits) return []
       return [this.#describe(place, change)]
@@ -146,7 +148,8 @@ export class PackedTypes {
       if (version < written) delete packed[key]
       // A migration that has written nothing can still be corrected or withdrawn.
       if (version !== written || version !== latestVersion(this.#outline[id]!)) continue
-      if (unsafeChange(place, stored) !== undefined && !(hasPassed && this.#hasRows(place))) continue
+      const change = unsafeChange(place, stored)
+      if (change !== undefined && !(this.#hasRows(place) ? hasPassed : change.isHarmless)) continue
       const was = packed[key] ?? { type, writers: [] }
       const writers = withWriter(was.writers, checksum)
       if (!this.#hasRows(place)) {
@@ -155,8 +158,7 @@ export class PackedTypes {
         continue
       }
       // Rows keep their wider type until they have passed the narrower one.
-      const keepsType =
-        typeChangeOf(was.type, type)?.isNarrowing === true && unsafeChange(place, stored) === undefined
+      const keepsType = typeChangeOf(was.type, type)?.isNarrowing === true && change === undefined
       packed[key] = { type: keepsType ? was.type : type, writers }
     }
     return packed
@@ -192,7 +194,8 @@ function unsafeChange({ key, type, checksum }: Place, { packed }: RecordedSchema
   if (was === undefined || was.writers.at(-1) === checksum) return undefined
   for (const earlier of was.writers.includes(checksum) ? [] : (was.earlier ?? [])) {
     const problem = revivedProblemOf(earlier, was.type, type)
-    if (problem !== undefined) return { problem, isNarrowing: false, onlyOmits: false, suspects: [] }
+    if (problem !== undefined)
+      return { problem, isNarrowing: false, onlyOmits: false, isHarmless: false, suspects: [] }
   }
   const change = typeChangeOf(was.type, type)
   if (change === undefined) return undefined

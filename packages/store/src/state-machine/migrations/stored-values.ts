@@ -149,7 +149,7 @@ function validatorOf(
 function packedCheckOf(schema: Schema, changes: readonly TypeChange[]): ValueCheck | undefined {
   if (changes.length === 0) return undefined
   // After a narrowing, an unknown key is an optional field of the wider definition.
-  const isStrict = changes.some(({ isNarrowing }) => !isNarrowing)
+  const isStrict = changes.some(({ isNarrowing, isHarmless }) => !isNarrowing && !isHarmless)
   return valueCheckOf(
     schema,
     isStrict,
