@@ -122,8 +122,11 @@ function movedStores(database: Database): void {
         .then(() => 'done', errorCode)
         .finally(() => (isOver = true))
       await until(() => target.image.notes.size === 3)
-      // The client looks for another leader after half a second, and finds the source.
-      await until(() => isOver || client.warnings.includes('STORE_CLUSTER_SPLIT'))
+      // The client looks for another leader after half a second, and finds the source. It does not repeat an earlier warning of that.
+      const healMs = performance.now() + 3_000
+      await until(
+        () => isOver || client.warnings.includes('STORE_CLUSTER_SPLIT') || performance.now() > healMs,
+      )
       heal()
       t.equal(await call, 'done')
     })
