@@ -186,7 +186,7 @@ export function parseBrokerOptions(options: Pick<BrokerOptions, 'logger'>): Pars
   return { ...parsed, heartbeatIntervalMs, logger }
 }
 
-/** A broker would retry for ever on a store that lacks a part of the controller. */
+/** A broker would retry forever on a store that lacks a part of the controller. */
 function checkDefinition(store: ControllerChannel): void {
   // Only a store has a definition. Another channel need not have an image before its first change.
   if (typeof (store as Partial<Store<Controller>>).onBehalfOf !== 'function') return
