@@ -25,7 +25,7 @@ export class Serial {
 }
 
 /** Tasks that need no I/O would otherwise all run in one turn of the event loop. */
-const tasksInTurn = 1_000
+export const tasksInTurn = 1_000
 
 /** Runs `task` for each item, `atOnce` at a time. It tries every item, and then throws the first error. */
 export async function forEach<Item>(

@@ -144,6 +144,16 @@ export class ReplicaLog {
     return this.#queue
   }
 
+  /** Keeps a new log busy until the previous one of its name is removed. If that fails, this one is closed, and never opens it. */
+  startAfter(removal: Promise<boolean>): void {
+    const result: Promise<boolean> = removal.then((isRemoved) => {
+      this.#isClosed ||= !isRemoved
+      if (this.#queue === result) this.#queue = undefined
+      return isRemoved
+    })
+    this.#queue = result
+  }
+
   /** Opens an existing log and rebuilds the producer state. */
   load(): Promise<boolean> {
     this.exists = true

@@ -8,10 +8,11 @@ import type { LogKind, LogName } from '../partition/log-name.ts'
 import { forEach, visitAll } from '../serial.ts'
 import { type ConfigScope, configScope } from './config-scope.ts'
 import { keptPartition } from './kept-partition.ts'
+import { LogRemovals } from './log-removals.ts'
 import { changesIndex, ReplicaIndex } from './replica-index.ts'
 import { Replica, type ReplicaContext } from './replica.ts'
 
-/** Logs that are loaded or deleted at once. */
+/** Logs that are loaded at once. */
 const logsAtOnce = 32
 /** Logs that are closed at once, whose checkpoints share a sync. */
 const closesAtOnce = 500
@@ -27,6 +28,7 @@ interface Failures {
     putBack(log: LogName): Promise<void>
     delete(name: string): Promise<void>
   }
+  readonly disk: { readonly isFull: boolean }
   readonly repairs: { resume(replica: Replica): void; close(replica: Replica): Promise<void> }
 }
 
@@ -47,6 +49,7 @@ export class ReplicaSet implements DeltaPublisher {
   readonly #replicas = new Map<string, Replica>()
   readonly #configs = new Map<string, TopicConfig>()
   readonly #lists = new SharedLists()
+  readonly #removals: LogRemovals
 
   #offset = 0
   /** The image that the next changes start from. After a failed `publish`, it is older than `image`. */
@@ -58,6 +61,8 @@ export class ReplicaSet implements DeltaPublisher {
       configOf: (topicName) => this.#configOf(topicName),
       onReviewed: (replica) => this.index.update(replica),
     }
+    const { failures, onFailure } = context
+    this.#removals = new LogRemovals({ isDiskFull: () => failures.disk.isFull, onFailure })
   }
 
   get(key: string): Replica | undefined {
@@ -85,18 +90,18 @@ export class ReplicaSet implements DeltaPublisher {
     if (scope === 'all' || deletes.length > 0) this.#configs.clear()
     else for (const topicName of scope) this.#configs.delete(topicName)
     if (reset) await this.#recover([...leaders, ...followers], turns)
-    const deleted: Replica[] = []
-    await inTurns(deletes, (partition) => this.#take(partition, deleted), turns)
+    const restoredAt = this.#context.restoredAt()
+    // A partition that vanishes in a recovery was forgotten, not removed.
+    const wasRestored = this.#offset < restoredAt && restoredAt <= changes.offset
+    await inTurns(deletes, (partition) => this.#retire(partition, { keeps: wasRestored }), turns)
     await this.#adopt(followers, turns)
     const kept = (partition: LocalPartition): LocalPartition => keptPartition(partition, this.#lists)
     for (const assigned of [leaders, followers])
       await inTurns(assigned, (partition) => this.#replicaOf(partition).assign(kept(partition)), turns)
     await inTurns(isrChanges, (partition) => this.#replicaOf(partition).update(kept(partition)), turns)
     if (configs.length > 0) await this.#reconfigure(scope, turns)
-    const restoredAt = this.#context.restoredAt()
-    // A partition that vanishes in a recovery was forgotten, not removed.
-    const wasRestored = this.#offset < restoredAt && restoredAt <= changes.offset
-    await this.#eachLog(deleted, (replica) => this.#remove(replica, { keeps: wasRestored }))
+    // After a crash, a start could delete the logs that were still to be set aside.
+    if (wasRestored) await this.#removals.finishAll()
     this.#offset = changes.offset
     this.#accepted = image
   }
@@ -110,7 +115,7 @@ export class ReplicaSet implements DeltaPublisher {
     return inTurns(this.#replicas.values(), review, { clock, signal })
   }
 
-  /** Fails the waiting requests, saves the checkpoints and closes the logs. */
+  /** Fails the waiting requests, saves the checkpoints, closes the logs and finishes the removals. */
   async close(): Promise<void> {
     const replicas = [...this.#replicas.values()]
     await visitAll(replicas, (replica) => replica.retire())
@@ -120,6 +125,7 @@ export class ReplicaSet implements DeltaPublisher {
       await this.#context.failures.repairs.close(replica)
     }
     await this.#eachLog(replicas.filter(isUsed), close, closesAtOnce)
+    await this.#removals.finishAll()
   }
 
   /** Lets leaders act on a new minimum or throttle, and updates the index. Any other replica reads its config when it is next used. */
@@ -158,14 +164,26 @@ export class ReplicaSet implements DeltaPublisher {
       if (isDamaged || evidence.length > 0) repairs.resume(replica)
     }
     await inTurns(partitions, create, turns)
-    await this.#eachLog(stored, async ({ name, key, kind }) => {
-      if (turns.signal.aborted || kind === 'kept') return
+    const obsolete: LogName[] = []
+    await this.#eachLog(stored, async (found) => {
+      const { name, key, kind } = found
+      if (turns.signal.aborted || kind === 'kept' || this.#removals.has(key)) return
       const log = this.#replicas.get(key)?.log
       if (log !== undefined) return kind === undefined && log.load()
       if (aside.isForeign(name)) return aside.setAside(name, key, 'kept')
       logger.info({ log: name }, 'deleting the log of a partition that this broker no longer has')
-      return aside.delete(name)
+      return obsolete.push(found)
     })
+    const remove = ([key, logs]: [string, LogName[]]): void =>
+      this.#removals.add(key, async () => {
+        for (const { name, kind } of logs) if (kind !== 'salvaged') await aside.delete(name)
+        await this.#unmark(key)
+      })
+    await inTurns(
+      Map.groupBy(obsolete, ({ key }) => key),
+      remove,
+      turns,
+    )
     const kept = aside.kept().map(({ name }) => name)
     if (kept.length > 0)
       logger.warn(
@@ -183,11 +201,13 @@ export class ReplicaSet implements DeltaPublisher {
     const select = (partition: LocalPartition): void => {
       if (directoryOf(partition, this.#context.brokerId) !== OfflineDirectory.held) return
       const replica = this.#replicaOf(partition)
-      if (!isUsed(replica) && aside.of(replica.key, 'kept').length > 0) adopting.push(replica)
+      const isEmpty = !isUsed(replica) || this.#removals.has(replica.key)
+      if (isEmpty && aside.of(replica.key, 'kept').length > 0) adopting.push(replica)
     }
     await inTurns(partitions, select, turns)
     await this.#eachLog(adopting, async (replica) => {
       replica.resign()
+      await replica.log.busy
       await aside.putBack(aside.of(replica.key, 'kept').at(-1)!)
       await replica.log.load()
     })
@@ -198,28 +218,36 @@ export class ReplicaSet implements DeltaPublisher {
     const { failures } = this.#context
     const { key } = replica
     await failures.repairs.close(replica)
-    for (const { name } of failures.aside.of(key, 'salvaged')) await failures.aside.delete(name)
     const copies = failures.aside.of(key, 'damaged').map(({ name }) => name)
     for (const name of replica.log.exists ? [...copies, key] : copies)
       await (keeps || failures.aside.isForeign(name)
         ? failures.aside.setAside(name, key, 'kept')
         : failures.aside.delete(name))
+    await this.#unmark(key)
+  }
+
+  /** The mark of a salvage goes last. Without it, a partition that returns after a crash would take a log with gaps for intact. */
+  async #unmark(key: string): Promise<void> {
+    const { aside } = this.#context.failures
+    for (const { name } of aside.of(key, 'salvaged')) await aside.delete(name)
   }
 
   #replicaOf(partition: LocalPartition): Replica {
     const known = this.#replicas.get(partitionKey(partition.topicId, partition.partitionId))
     if (known !== undefined) return known
     const replica = new Replica(partition, this.#context)
+    const removal = this.#removals.finish(replica.key)
+    if (removal !== undefined) replica.log.startAfter(removal)
     this.#replicas.set(replica.key, replica)
     return replica
   }
 
-  #take({ topicId, partitionId }: LocalPartition, deleted: Replica[]): void {
+  #retire({ topicId, partitionId }: LocalPartition, options: { readonly keeps: boolean }): void {
     const replica = this.#replicas.get(partitionKey(topicId, partitionId))
     if (replica === undefined) return
     this.#replicas.delete(replica.key)
     replica.retire()
-    if (isUsed(replica)) deleted.push(replica)
+    if (isUsed(replica)) this.#removals.add(replica.key, () => this.#remove(replica, options))
   }
 
   async #eachLog<Item extends { readonly key: string }>(
