@@ -176,7 +176,7 @@ class ClusterBroker implements Broker {
       { ...applier, startsSlowly: true },
       // Servers check their roles against the partition table, which must not wait for their failing publishers.
       ...(options.publishers.length > 0 ? [applier.duringBackoff] : []),
-      this.#records?.reader ?? this.#confirmed ?? this.#inSyncSets,
+      ...(this.#records?.readers ?? [this.#confirmed ?? this.#inSyncSets]),
       ...options.readers,
       directories,
       last,
@@ -266,6 +266,7 @@ class ClusterBroker implements Broker {
       sendDirectories,
       isServing: () => this.serving,
       onProposal: (partition) => this.#inSyncSets.submit(partition),
+      onUrgentProposal: (partition) => this.#inSyncSets.expedite(partition),
       onFailure: (error) => this.#driver.stop(error),
       retryBackoff: { minMs: minRetryBackoffMs, maxMs: maxRetryBackoffMs },
       clock,

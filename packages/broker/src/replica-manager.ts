@@ -9,7 +9,7 @@ import {
 } from '@quorate/base'
 import { maxPayloadBytes } from '@quorate/base/internal'
 import { clusterConfig, type Controller } from '@quorate/controller'
-import type { ChangeReader } from '@quorate/store'
+import type { Change, ChangeReader } from '@quorate/store'
 import { Maintenance } from './cleanup/maintenance.ts'
 import { partitionKey, type PartitionName } from './delta-applier/local-partitions.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
@@ -54,6 +54,8 @@ export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions
   readonly sendDirectories: () => Promise<void>
   /** A partition has an ISR change to send. */
   readonly onProposal: (partition: PartitionName) => void
+  /** A producer waits for that change. */
+  readonly onUrgentProposal: (partition: PartitionName) => void
   /** Receives `oldestTransactionMs` once in each checkpoint interval. */
   readonly onOldestTransaction: (ageMs: number) => void
   /** Receives `stalledReplicas` every second. */
@@ -136,6 +138,7 @@ export class ReplicaManager {
       onFailure,
       onRoleChange: (replica) => this.#roleChanged(replica),
       onProposal: ({ partition }) => options.onProposal(partition),
+      onUrgentProposal: ({ partition }) => options.onUrgentProposal(partition),
       onDeadline: (replica, deadlineMs) => reviews.add(replica, deadlineMs),
     })
     this.#options = options
@@ -212,18 +215,27 @@ export class ReplicaManager {
     return this.#set
   }
 
-  /** Follows the publisher. A broker can be fenced, or return, without a change of its partitions. */
-  get reader(): ChangeReader<Controller> {
-    return {
-      name: 'followers of the broker',
-      read: async (change, { signal }) => {
-        const { rows, reset } = change
-        warnOfInvalidConfigs(change, this.#options.brokerId, this.#options.logger)
-        const hasSweepEnded = Array.from(rows.sweeps).some(({ after }) => after === undefined)
-        if (reset || hasSweepEnded || Array.from(rows.brokers).length > 0)
-          await this.#set.reviewLeaders(signal)
+  /**
+   * They follow the publisher. A broker can be fenced, or return, without a change of its partitions. Leaders with waiting producers
+   * have the first reader, which gets the next change while the second is still visiting every replica.
+   */
+  get readers(): ChangeReader<Controller>[] {
+    const set = this.#set
+    return [
+      {
+        name: 'awaited followers of the broker',
+        read: async (change, { signal }) => {
+          if (changesBrokers(change)) await set.reviewLeaders([...set.index.uncommitted], signal)
+        },
       },
-    }
+      {
+        name: 'followers of the broker',
+        read: async (change, { signal }) => {
+          warnOfInvalidConfigs(change, this.#options.brokerId, this.#options.logger)
+          if (changesBrokers(change)) await set.reviewLeaders(set.values(), signal)
+        },
+      },
+    ]
   }
 
   /** The ISR changes that the leaders have decided on. */
@@ -363,6 +375,12 @@ export class ReplicaManager {
       `broker ${brokerId} has no end point named ${listenerName}; give every broker the same listenerName`,
     )
   }
+}
+
+/** Whether a broker may have left or returned. */
+function changesBrokers({ rows, reset }: Change<Controller>): boolean {
+  const hasSweepEnded = Array.from(rows.sweeps).some(({ after }) => after === undefined)
+  return reset || hasSweepEnded || Array.from(rows.brokers).length > 0
 }
 
 /** Clients and peers can cause the same warning or error without limit. */

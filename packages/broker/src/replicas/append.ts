@@ -177,6 +177,8 @@ function underMinIsr(
 ): PartitionFailure | undefined {
   const { minInsyncReplicas } = replica.config
   if (!leader.isUnderMinIsr(minInsyncReplicas)) return undefined
+  // The producer retries until a follower has rejoined.
+  replica.expediteProposal()
   const isr = replica.partition.isr.join(', ')
   return failure(error, `the ISR of ${replica.name} is [${isr}]; min.insync.replicas is ${minInsyncReplicas}`)
 }

@@ -35,12 +35,15 @@ export class LeaderReviews {
       while (this.#deadlines.size > 0) {
         await sleep(turns.clock, this.#intervalMs, turns.signal)
         const nowMs = turns.clock.now()
+        const urgent: Replica[] = []
         const due: Replica[] = []
         const select = ([replica, deadlineMs]: [Replica, number]): void => {
-          if (deadlineMs <= nowMs && this.#deadlines.delete(replica)) due.push(replica)
+          if (deadlineMs > nowMs || !this.#deadlines.delete(replica)) return
+          if (replica.hasUncommitted) urgent.push(replica)
+          else due.push(replica)
         }
         await inTurns(this.#deadlines, select, turns)
-        await inTurns(due, (replica) => replica.review(), turns)
+        await inTurns(urgent.concat(due), (replica) => replica.review(), turns)
       }
       this.#isRunning = false
     } catch (error) {

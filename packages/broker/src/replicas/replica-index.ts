@@ -26,6 +26,8 @@ export class ReplicaIndex {
   readonly compacted = new Set<Replica>()
   /** Leaders with an open transaction. */
   readonly transacting = new Set<Replica>()
+  /** Leaders with records above their high watermark. */
+  readonly uncommitted = new Set<Replica>()
   /** Leaders with fewer than `min.insync.replicas`. */
   readonly underMinIsr = new Set<Replica>()
 
@@ -37,6 +39,7 @@ export class ReplicaIndex {
     place(this.unsaved, replica, isStored && !log.isSaved)
     place(this.compacted, replica, isStored && config!.compacts)
     place(this.transacting, replica, leader !== undefined && log.producers.transactions.open.size > 0)
+    place(this.uncommitted, replica, replica.hasUncommitted)
     place(this.underMinIsr, replica, leader?.isUnderMinIsr(config!.minInsyncReplicas) === true)
   }
 

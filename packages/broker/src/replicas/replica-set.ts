@@ -106,13 +106,13 @@ export class ReplicaSet implements DeltaPublisher {
     this.#accepted = image
   }
 
-  /** Lets the leaders remove from their ISRs the brokers that have been fenced, and act on those that have returned. */
-  reviewLeaders(signal: AbortSignal): Promise<void> {
+  /** Lets the leaders among `replicas` remove from their ISRs the brokers that have been fenced, and act on those that have returned. */
+  reviewLeaders(replicas: Iterable<Replica>, signal: AbortSignal): Promise<void> {
     const { clock } = this.#context
     const review = (replica: Replica): void => {
       if (this.#lacksFollower(replica)) replica.review()
     }
-    return inTurns(this.#replicas.values(), review, { clock, signal })
+    return inTurns(replicas, review, { clock, signal })
   }
 
   /** Fails the waiting requests, saves the checkpoints, closes the logs and finishes the removals. */

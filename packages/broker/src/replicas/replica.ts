@@ -20,6 +20,8 @@ export interface ReplicaContext
   readonly onDamage: (replica: Replica, error: unknown) => void
   /** The replica has a new ISR change for the controller. */
   readonly onProposal: (replica: Replica) => void
+  /** A producer waits for that change. */
+  readonly onUrgentProposal: (replica: Replica) => void
   /** The replica's role or log may have changed. */
   readonly onReviewed: (replica: Replica) => void
   /** The replica must be reviewed again at this time. */
@@ -70,6 +72,11 @@ export class Replica {
 
   get hasRole(): boolean {
     return this.leader !== undefined || this.following !== undefined
+  }
+
+  /** Whether it leads, and has records that wait for the ISR. So do their producers, or with `acks: 1` their consumers. */
+  get hasUncommitted(): boolean {
+    return this.leader !== undefined && this.log.highWatermark < this.log.nextOffset
   }
 
   /** Whether the controller waits to compare its log with those of the other replicas. */
@@ -187,6 +194,7 @@ export class Replica {
       leader.appended(log.endOffset, facts.nowMs)
       if (leader.decide(facts) !== undefined) onProposal(this)
       log.highWatermark = leader.highWatermark
+      if (this.hasUncommitted) this.expediteProposal()
       log.replicatedOffset = compacts ? leader.replicatedOffset : 0
       log.compactedOffset = compacts ? leader.compactedOffset(log.cleaner.cleanOffset) : 0
       if (deletes && retentionBytes < Infinity) log.limitSize(retentionBytes)
@@ -195,6 +203,11 @@ export class Replica {
     }
     this.#context.onReviewed(this)
     if (this.#watchers !== undefined) for (const watcher of this.#watchers) watcher.onChange(watcher)
+  }
+
+  /** Lets its ISR change, if it has one, pass those of idle partitions. */
+  expediteProposal(): void {
+    if (this.leader?.proposal !== undefined) this.#context.onUrgentProposal(this)
   }
 
   #facts({ minInsyncReplicas } = this.config): LeaderFacts {

@@ -49,29 +49,40 @@ const settledByMetadata: ReadonlySet<string> = new Set([
   'UNKNOWN_TOPIC_OR_PARTITION',
 ])
 
+/** A queue of partitions that may have an ISR change, for one loop of requests. */
+class Lane {
+  readonly candidates = new Map<string, PartitionName>()
+  wake = Promise.withResolvers<void>()
+}
+
 /**
  * Sends the ISR changes of the partitions that this broker leads to the controller (Kafka's `AlterPartitionManager`).
  *
- * One batched request is in flight at a time. The partition epoch makes the controller reject a change based on old metadata.
+ * The changes that producers wait for have a lane of their own, so neither they nor the others queue behind each other. Each lane
+ * has one batched request in flight. The partition epoch makes the controller reject a change based on old metadata.
  */
 export class InSyncSets implements ChangeReader<Controller> {
   readonly name = 'in-sync sets of the broker'
   readonly #options: InSyncSetsOptions
-  /** Partitions that may have an ISR change. */
-  readonly #candidates = new Map<string, PartitionName>()
+  readonly #urgent = new Lane()
+  readonly #ordinary = new Lane()
+  /**
+   * The partitions of both requests, each with the lane for its retry. None is in both: its leader would take the rejection of one
+   * copy as final, although the controller may accept the other.
+   */
+  readonly #inFlight = new Map<string, Lane>()
   readonly #closing = new AbortController()
   #image: Image<Controller> | undefined
-  #wake = Promise.withResolvers<void>()
-  #proposing: Promise<void> = Promise.resolve()
+  #proposing: Promise<unknown> = Promise.resolve()
   #lastFailure: unknown
 
   constructor(options: InSyncSetsOptions) {
     this.#options = options
   }
 
-  /** Starts the sending loop. */
+  /** Starts the sending loops. */
   start(): void {
-    this.#proposing = this.#run()
+    this.#proposing = Promise.all([this.#run(this.#urgent), this.#run(this.#ordinary)])
   }
 
   read({ image, rows, reset }: Change<Controller>): void {
@@ -80,40 +91,56 @@ export class InSyncSets implements ChangeReader<Controller> {
     const hasReturned = Array.from(rows.brokers).some(({ key }) => isActive(image, key))
     const changed = partitions.takeChanged()
     for (const partition of reset || hasReturned ? partitions.incomplete : changed) this.#add(partition)
-    if (this.#candidates.size > 0) this.#wake.resolve()
+    if (this.#ordinary.candidates.size > 0) this.#wake()
   }
 
   /** Sends what the proposer has for a partition. */
   submit(partition: PartitionName): void {
     this.#add(partition)
-    this.#wake.resolve()
+    this.#ordinary.wake.resolve()
+  }
+
+  /** Lets a submitted change go first, because a producer waits for it. */
+  expedite(partition: PartitionName): void {
+    const key = keyOf(partition)
+    if (this.#inFlight.has(key)) this.#inFlight.set(key, this.#urgent)
+    if (!this.#ordinary.candidates.has(key)) return
+    this.#add(partition, this.#urgent)
+    this.#urgent.wake.resolve()
   }
 
   async close(): Promise<void> {
     this.#closing.abort(new Error('the broker stops'))
-    this.#wake.resolve()
+    this.#wake()
     await this.#proposing
   }
 
-  async #run(): Promise<void> {
+  #wake(): void {
+    this.#urgent.wake.resolve()
+    this.#ordinary.wake.resolve()
+  }
+
+  async #run(lane: Lane): Promise<void> {
     const { signal } = this.#closing
     let failures = 0
     let requeued = 0
     while (!signal.aborted) {
-      const proposals = this.#takeProposals()
+      const proposals = this.#takeProposals(lane)
       if (proposals.length === 0) {
         requeued = 0
-        await this.#wake.promise
-        this.#wake = Promise.withResolvers()
+        await lane.wake.promise
+        lane.wake = Promise.withResolvers()
         continue
       }
       const rejected = await this.#propose(proposals)
       const retry = rejected ?? proposals
       for (const candidate of retry) this.#add(candidate)
+      for (const proposal of proposals) this.#inFlight.delete(keyOf(proposal))
+      this.#wake()
       requeued += retry.length
       if (requeued === 0) failures = 0
       // The producers of a partition wait for each proposed member. A backoff for each request would add up to minutes.
-      const hasUnsent = proposals.length === maxPartitionsInRequest && requeued < this.#candidates.size
+      const hasUnsent = proposals.length === maxPartitionsInRequest && requeued < lane.candidates.size
       if (rejected !== undefined && hasUnsent) continue
       requeued = 0
       failures = retry.length === 0 ? 0 : failures + 1
@@ -122,13 +149,16 @@ export class InSyncSets implements ChangeReader<Controller> {
   }
 
   /** Drops the candidates that have no change any more. */
-  #takeProposals(): IsrProposal[] {
+  #takeProposals(lane: Lane): IsrProposal[] {
     const proposals: IsrProposal[] = []
-    for (const [key, name] of this.#candidates) {
+    for (const [key, name] of lane.candidates) {
       if (proposals.length === maxPartitionsInRequest) break
-      this.#candidates.delete(key)
+      if (this.#inFlight.has(key)) continue
+      lane.candidates.delete(key)
       const proposal = this.#proposalFor(name)
-      if (proposal !== undefined) proposals.push(proposal)
+      if (proposal === undefined) continue
+      proposals.push(proposal)
+      this.#inFlight.set(key, lane)
     }
     return proposals
   }
@@ -192,9 +222,17 @@ export class InSyncSets implements ChangeReader<Controller> {
     }
   }
 
-  #add({ topicId, partitionId }: PartitionName): void {
-    this.#candidates.set(partitionKey(topicId, partitionId), { topicId, partitionId })
+  #add({ topicId, partitionId }: PartitionName, wanted?: Lane): void {
+    const key = partitionKey(topicId, partitionId)
+    if (this.#urgent.candidates.has(key)) return
+    const lane = wanted ?? this.#inFlight.get(key) ?? this.#ordinary
+    if (lane === this.#urgent) this.#ordinary.candidates.delete(key)
+    lane.candidates.set(key, { topicId, partitionId })
   }
+}
+
+function keyOf({ topicId, partitionId }: PartitionName): string {
+  return partitionKey(topicId, partitionId)
 }
 
 interface PartitionAnswer {

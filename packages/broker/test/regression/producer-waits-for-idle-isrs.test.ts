@@ -1,0 +1,85 @@
+// A leader reviewed its ISRs and sent their changes in order, so after a crash a producer waited for every idle partition.
+import t, { type Test } from 'tap'
+import { ok, RecordCluster } from '../support/record-cluster.ts'
+
+/** Broker 11 leads idle partitions and then `t`. While `hold` lasts, its requests with idle partitions do not reach the controller. */
+async function openIdle(t: Test, length: number) {
+  const cluster = await RecordCluster.begin(t, { replicaLagTimeMaxMs: 60_000 })
+  const { clock } = cluster
+  for (const id of [11, 12]) await cluster.startBroker(id)
+  for (const [name, count] of Object.entries({ idle: length, t: 1 })) {
+    const assignments = Array.from({ length: count }, (_, partitionIndex) => ({
+      partitionIndex,
+      brokerIds: [11, 12],
+    }))
+    await clock.settle(cluster.execute.createTopics({ topics: [{ name, assignments }] }))
+    await clock.advance(100)
+  }
+  const { store } = cluster.process(11)
+  const { attempt } = store
+  /** The topics of each request. */
+  const requests: string[] = []
+  let held: PromiseWithResolvers<void> | undefined
+  const alterPartition: typeof attempt.alterPartition = async (request) => {
+    const names = request.topics.map(({ topicId }) => cluster.image.topics.get(topicId)!.name)
+    requests.push(names.join())
+    if (names.includes('idle')) await held?.promise
+    return attempt.alterPartition(request)
+  }
+  Object.defineProperty(store, 'attempt', { value: { ...attempt, alterPartition } })
+  return {
+    cluster,
+    requests,
+    hold: () => (held = Promise.withResolvers()),
+    untilAllIsrs: (size: number) =>
+      cluster.until(() => Array.from(cluster.image.partitions).every(({ isr }) => isr.length === size)),
+  }
+}
+
+t.test(
+  'a partition whose producer is waiting is reviewed and sent first, and idle ones follow',
+  async (t) => {
+    const { cluster, requests, untilAllIsrs } = await openIdle(t, 2_100)
+    await cluster.kill(12)
+    ok(await cluster.append(['a']))
+    t.equal(requests[0], 't')
+    await untilAllIsrs(1)
+  },
+)
+
+t.test('a producer that arrives later passes the queue and the request in flight', async (t) => {
+  const { cluster, hold, untilAllIsrs } = await openIdle(t, 1_000)
+  const held = hold()
+  await cluster.kill(12)
+  await cluster.clock.advance(10_000)
+  t.match(await cluster.append(['a']), { baseOffset: 0 })
+  held.resolve()
+  await untilAllIsrs(1)
+})
+
+t.test('so does one that is refused until a follower has rejoined', async (t) => {
+  const { cluster, hold, untilAllIsrs } = await openIdle(t, 1_000)
+  await cluster.configure({ 'min.insync.replicas': 2 })
+  await cluster.stop(12)
+  await untilAllIsrs(1)
+  const held = hold()
+  await cluster.startBroker(12)
+  await cluster.clock.advance(1_000)
+  t.match(await cluster.append(['a']), { error: 'NOT_ENOUGH_REPLICAS' })
+  await cluster.clock.advance(100)
+  t.match(await cluster.append(['a']), { baseOffset: 0 })
+  held.resolve()
+  await untilAllIsrs(2)
+})
+
+t.test('a change is never in two requests at once, and its retry goes first', async (t) => {
+  const { cluster, requests, hold } = await openIdle(t, 1)
+  const held = hold()
+  await cluster.kill(12)
+  await cluster.clock.advance(10_000)
+  t.match(await cluster.append(['a'], { timeoutMs: 100 }), { error: 'REQUEST_TIMED_OUT' })
+  t.same(requests, ['idle,t'])
+  held.reject(new Error('the request was lost'))
+  await cluster.clock.advance(1_000)
+  t.same(cluster.partition.isr, [11])
+})
