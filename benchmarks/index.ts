@@ -62,11 +62,9 @@ if (values.release !== undefined && name === 'kafka' && (values.plot || part !==
   fail('--release selects rows of the benchmark "kafka", and cannot be used with --plot or another selection')
 if (values.system !== undefined && (name !== 'partitions' || !['quorate', 'peer'].includes(values.system)))
   fail('--system takes "quorate" or "peer", of the benchmark "partitions"')
-if (
-  values.only !== undefined &&
-  (name !== 'partitions' || !['life-cycle', 'early-restart', 'floor', 'load'].includes(values.only))
-)
-  fail('--only takes "life-cycle", "early-restart", "floor" or "load", of the benchmark "partitions"')
+const partitionsParts = ['life-cycle', 'early-restart', 'failover', 'deletion', 'floor', 'load']
+if (values.only !== undefined && (name !== 'partitions' || !partitionsParts.includes(values.only)))
+  fail(`--only takes a part of the benchmark "partitions": ${partitionsParts.join(', ')}`)
 if (values.path !== undefined && name !== 'instructions') fail('--path is an option of "instructions"')
 if (values.storage !== undefined && (name !== 'store-tables' || !['memory', 'disk'].includes(values.storage)))
   fail('--storage takes "memory" or "disk", of the benchmark "store-tables"')

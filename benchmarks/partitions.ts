@@ -1,19 +1,22 @@
 /**
- * Thousands of partitions that hold records: their life cycle, and an even load. One controller and three brokers run as processes,
- * beside Apache Kafka up to 10,000 partitions, or beside `--release`. Each figure is one run, and every run reads all records back.
+ * Thousands of partitions through their life cycle, a failover, a deletion and an even load. One controller and three brokers run as processes,
+ * beside Apache Kafka up to 10,000 partitions, or beside `--release`. Each figure is one run.
  *
- * `--partitions N` selects one size, `--system quorate|peer` one system and `--only life-cycle|early-restart|floor|load` one part.
+ * `--partitions N` selects one size, `--system quorate|peer` one system and `--only PART` one part.
  * `--gigabytes G` scales the load.
  */
 import { apacheKafka, quorate, type Server } from '../torture/kafka/cluster.ts'
 import { prepareKafkaJars } from '../torture/kafka/java.ts'
 import { buildPackage, releaseServer } from './kafka/systems.ts'
+import { deletion, failover } from './partitions/bystanders.ts'
 import { fileFloor } from './partitions/floor.ts'
 import { earlyRestart, evenLoad, lifeCycle, type Phase, type Subject } from './partitions/measure.ts'
 import type { Benchmark, Row } from './table.ts'
 
 const sizes = [1_000, 10_000, 50_000]
 const mostOnKafka = 10_000
+/** More logs get their files only after minutes, when the controller may already have moved the leadership. */
+const mostDeleted = 1_000
 
 const largeKafka: Server = {
   ...apacheKafka,
@@ -56,6 +59,19 @@ const earlyFigures: readonly Figure<LifeCycle['stopped']>[] = [
   ['restart before the files exist, until ready', 's', ({ readySeconds }) => readySeconds],
   ['restart before the files exist, until in sync', 's', ({ inSyncSeconds }) => inSyncSeconds],
   ['longest pause during that restart', 's', ({ pause }) => pause],
+]
+
+const failoverFigures: readonly Figure<Awaited<ReturnType<typeof failover>>>[] = [
+  ['new leaders until a write to the oldest topic', 's', ({ oldest }) => oldest.sinceLeaders],
+  ['new leaders until a write to the newest topic', 's', ({ newest }) => newest.sinceLeaders],
+  ['kill until a write to the oldest topic', 's', ({ oldest }) => oldest.sinceKill],
+  ['kill until a write to the newest topic', 's', ({ newest }) => newest.sinceKill],
+  ['kill until a client has seen every smaller ISR', 's', ({ allIsrs }) => allIsrs],
+]
+
+const deletionFigures: readonly Figure<Awaited<ReturnType<typeof deletion>>>[] = [
+  ["a new leader's first write, before their deletion", 's', ({ before }) => before],
+  ["a new leader's first write, after their deletion", 's', ({ after }) => after],
 ]
 
 const floorFigures: readonly Figure<Awaited<ReturnType<typeof fileFloor>>>[] = [
@@ -125,6 +141,8 @@ export const benchmark: Benchmark = async function* ({ gigabytes, size, system, 
 
     if (runs('life-cycle')) yield* rowsOf(lifeCycleFigures, await both(lifeCycle))
     if (runs('early-restart')) yield* rowsOf(earlyFigures, await both(earlyRestart))
+    if (runs('failover')) yield* rowsOf(failoverFigures, await both(failover))
+    if (runs('deletion') && partitions <= mostDeleted) yield* rowsOf(deletionFigures, await both(deletion))
     if (runs('floor')) yield* rowsOf(floorFigures, [await fileFloor(partitions)])
     if (!runs('load')) continue
     const results = await both(load)

@@ -32,10 +32,10 @@ const loadRecordBytes = 2_000
 /** More than a batch with one record of 100 bytes, and less than two. */
 const twoRecordsBytes = 300
 
-/** Runs `use` on one controller and three brokers with default settings, and then reads every record back. */
-async function withRun<Result>(
-  { name, server, isQuorate, partitions }: Subject,
-  use: (run: Run) => Promise<Result>,
+/** Runs `use` on one controller and three brokers with default settings. */
+export async function withBrokers<Result>(
+  { server, isQuorate }: Subject,
+  use: (cluster: ProcessCluster) => Promise<Result>,
 ): Promise<Result> {
   using scratch = scratchDirectory()
   const options = {
@@ -47,24 +47,32 @@ async function withRun<Result>(
   await using cluster = await ProcessCluster.format(options)
   cluster.start()
   await cluster.settled()
-  await using other = await OtherProducer.start(cluster.brokers)
-  await using topics = new Topics(cluster.brokers, partitions)
-  const phase: Run['phase'] = async (what, task) => {
-    const [startMs, before] = [performance.now(), cpuSeconds(cluster).working]
-    await task()
-    const seconds = (performance.now() - startMs) / 1_000
-    const figures = { seconds, cpu: cpuSeconds(cluster).working - before, pause: await other.takePause() }
-    const cpu = figures.cpu >= 0 ? `, ${figures.cpu.toFixed(1)} CPU s` : ''
-    const { blockSeconds, fencings } = await disturbances(cluster)
-    const soFar = isQuorate ? `; so far ${fencings} fencings, and a block of ${blockSeconds} s` : ''
-    process.stderr.write(
-      `${name}, ${partitions} partitions; ${what}: ${seconds.toFixed(1)} s${cpu}, pause ${figures.pause.toFixed(1)} s${soFar}\n`,
-    )
-    return figures
-  }
-  const result = await use({ isQuorate, cluster, topics, phase })
-  await phase('read every record', () => topics.verify())
-  return result
+  return await use(cluster)
+}
+
+/** Runs `use` beside another producer, and then reads every record back. */
+function withRun<Result>(subject: Subject, use: (run: Run) => Promise<Result>): Promise<Result> {
+  const { name, isQuorate, partitions } = subject
+  return withBrokers(subject, async (cluster) => {
+    await using other = await OtherProducer.start(cluster.brokers)
+    await using topics = new Topics(cluster.brokers, partitions)
+    const phase: Run['phase'] = async (what, task) => {
+      const [startMs, before] = [performance.now(), cpuSeconds(cluster).working]
+      await task()
+      const seconds = (performance.now() - startMs) / 1_000
+      const figures = { seconds, cpu: cpuSeconds(cluster).working - before, pause: await other.takePause() }
+      const cpu = figures.cpu >= 0 ? `, ${figures.cpu.toFixed(1)} CPU s` : ''
+      const { blockSeconds, fencings } = await disturbances(cluster)
+      const soFar = isQuorate ? `; so far ${fencings} fencings, and a block of ${blockSeconds} s` : ''
+      process.stderr.write(
+        `${name}, ${partitions} partitions; ${what}: ${seconds.toFixed(1)} s${cpu}, pause ${figures.pause.toFixed(1)} s${soFar}\n`,
+      )
+      return figures
+    }
+    const result = await use({ isQuorate, cluster, topics, phase })
+    await phase('read every record', () => topics.verify())
+    return result
+  })
 }
 
 /** Stops a broker or kills it, and starts it again. */

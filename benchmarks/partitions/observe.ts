@@ -71,8 +71,9 @@ export async function untilInSegments(
   cluster: ProcessCluster,
   partitions: number,
   bytes: number,
+  ids = cluster.ids,
 ): Promise<void> {
-  for (const id of cluster.ids) {
+  for (const id of ids) {
     const logs = async (): Promise<string[]> =>
       (await readdir(cluster.logPath(id, ''))).filter((name) => /^[\w-]{22}-\d+$/.test(name))
     while ((await logs()).length < partitions) await sleep(5_000)

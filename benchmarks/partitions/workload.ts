@@ -24,7 +24,11 @@ async function producerOf(brokers: readonly string[]): Promise<Producer> {
   return producer
 }
 
-async function createTopics(brokers: readonly string[], names: readonly string[], numPartitions: number) {
+export async function createTopics(
+  brokers: readonly string[],
+  names: readonly string[],
+  numPartitions: number,
+) {
   const topics = names.map((topic) => ({ topic, numPartitions, replicationFactor: 3 }))
   await withAdmin(brokers, (admin) => admin.createTopics({ topics, timeout, waitForLeaders: false }), timeout)
 }
