@@ -267,6 +267,7 @@ class ClusterBroker implements Broker {
       isServing: () => this.serving,
       onProposal: (partition) => this.#inSyncSets.submit(partition),
       onUrgentProposal: (partition) => this.#inSyncSets.expedite(partition),
+      onFailover: (isRunning) => this.#inSyncSets.pauseOrdinary(isRunning),
       onFailure: (error) => this.#driver.stop(error),
       retryBackoff: { minMs: minRetryBackoffMs, maxMs: maxRetryBackoffMs },
       clock,

@@ -9,7 +9,7 @@ import {
 } from '@quorate/base'
 import { maxPayloadBytes } from '@quorate/base/internal'
 import { clusterConfig, type Controller } from '@quorate/controller'
-import type { Change, ChangeReader } from '@quorate/store'
+import type { ChangeReader } from '@quorate/store'
 import { Maintenance } from './cleanup/maintenance.ts'
 import { partitionKey, type PartitionName } from './delta-applier/local-partitions.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
@@ -23,16 +23,17 @@ import { Throttle, throttledRate } from './replication/throttle.ts'
 import { memoryBudget } from './memory/memory-budget.ts'
 import { OrderedPool } from './memory/memory-pool.ts'
 import { RecordWork } from './memory/record-work.ts'
-import { warnOfInvalidConfigs } from './observing/invalid-configs.ts'
 import { largestBatchBytes } from './partition/topic-config.ts'
 import { clientRequests } from './replicas/client-requests.ts'
 import { LeaderReviews } from './replicas/leader-reviews.ts'
 import { LeadershipWatches } from './replicas/leadership-watches.ts'
 import { noReplica, type RequestContext } from './replicas/led-replica.ts'
 import type { ParsedReplicationOptions } from './replication/options.ts'
+import { endOfTurn } from './replicas/replica-log.ts'
 import { ReplicaSet } from './replicas/replica-set.ts'
 import type { Replica } from './replicas/replica.ts'
 import type { Replicas, ReplicasHealth } from './replicas/replicas.ts'
+import { reviewReaders } from './replicas/review-readers.ts'
 import { Waits } from './replicas/waits.ts'
 import { WriteBuffer } from './replicas/write-buffer.ts'
 import { Coordinators } from './replication/coordinator-link.ts'
@@ -56,6 +57,8 @@ export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions
   readonly onProposal: (partition: PartitionName) => void
   /** A producer waits for that change. */
   readonly onUrgentProposal: (partition: PartitionName) => void
+  /** Receives whether the leaderships of a fenced broker are still moving. */
+  readonly onFailover: (isRunning: boolean) => void
   /** Receives `oldestTransactionMs` once in each checkpoint interval. */
   readonly onOldestTransaction: (ageMs: number) => void
   /** Receives `stalledReplicas` every second. */
@@ -138,7 +141,11 @@ export class ReplicaManager {
       onFailure,
       onRoleChange: (replica) => this.#roleChanged(replica),
       onProposal: ({ partition }) => options.onProposal(partition),
-      onUrgentProposal: ({ partition }) => options.onUrgentProposal(partition),
+      onUrgentProposal: ({ partition }) => {
+        options.onUrgentProposal(partition)
+        // The controller may have accepted it before the producer arrived.
+        this.#anticipateIsr(partition)
+      },
       onDeadline: (replica, deadlineMs) => reviews.add(replica, deadlineMs),
     })
     this.#options = options
@@ -215,27 +222,9 @@ export class ReplicaManager {
     return this.#set
   }
 
-  /**
-   * They follow the publisher. A broker can be fenced, or return, without a change of its partitions. Leaders with waiting producers
-   * have the first reader, which gets the next change while the second is still visiting every replica.
-   */
+  /** They follow the publisher. */
   get readers(): ChangeReader<Controller>[] {
-    const set = this.#set
-    return [
-      {
-        name: 'awaited followers of the broker',
-        read: async (change, { signal }) => {
-          if (changesBrokers(change)) await set.reviewLeaders([...set.index.uncommitted], signal)
-        },
-      },
-      {
-        name: 'followers of the broker',
-        read: async (change, { signal }) => {
-          warnOfInvalidConfigs(change, this.#options.brokerId, this.#options.logger)
-          if (changesBrokers(change)) await set.reviewLeaders(set.values(), signal)
-        },
-      },
-    ]
+    return reviewReaders(this.#set, this.#options)
   }
 
   /** The ISR changes that the leaders have decided on. */
@@ -245,6 +234,7 @@ export class ReplicaManager {
         const change = this.#find({ topicId, partitionId })?.leader?.proposal
         return change && { topicId, partitionId, ...change }
       },
+      urgentAccepted: (proposal) => this.#anticipateIsr(proposal),
       rejected: (proposal) => {
         const replica = this.#find(proposal)
         if (replica?.leader === undefined) return
@@ -312,6 +302,16 @@ export class ReplicaManager {
     return this.#set.get(partitionKey(topicId, partitionId))
   }
 
+  /** It waits for the end of the turn, because the replica may be in a review. */
+  #anticipateIsr(partition: PartitionName): void {
+    const { store, onFailure } = this.#options
+    const replica = this.#find(partition)
+    if (replica === undefined) return
+    endOfTurn()
+      .then(() => this.#set.anticipateIsr(replica, store.image))
+      .catch(onFailure)
+  }
+
   #health(): ReplicasHealth {
     const { aside, disk, held, repairs } = this.failures
     const { count: stalledReplicas, reason: stallReason } = this.#fetchers.stalls
@@ -375,12 +375,6 @@ export class ReplicaManager {
       `broker ${brokerId} has no end point named ${listenerName}; give every broker the same listenerName`,
     )
   }
-}
-
-/** Whether a broker may have left or returned. */
-function changesBrokers({ rows, reset }: Change<Controller>): boolean {
-  const hasSweepEnded = Array.from(rows.sweeps).some(({ after }) => after === undefined)
-  return reset || hasSweepEnded || Array.from(rows.brokers).length > 0
 }
 
 /** Clients and peers can cause the same warning or error without limit. */

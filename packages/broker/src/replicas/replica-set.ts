@@ -1,6 +1,11 @@
 import { type ControllerImage, emptyImage, OfflineDirectory } from '@quorate/controller'
 import { inTurns, type Turns } from '../delta-applier/in-turns.ts'
-import { directoryOf, type LocalPartition, partitionKey } from '../delta-applier/local-partitions.ts'
+import {
+  directoryOf,
+  type LocalPartition,
+  localPartition,
+  partitionKey,
+} from '../delta-applier/local-partitions.ts'
 import type { DeltaPublisher, LocalChanges } from '../delta-applier/publisher.ts'
 import { SharedLists } from '../lists.ts'
 import { type TopicConfig, topicConfig } from '../partition/topic-config.ts'
@@ -50,6 +55,8 @@ export class ReplicaSet implements DeltaPublisher {
   readonly #configs = new Map<string, TopicConfig>()
   readonly #lists = new SharedLists()
   readonly #removals: LogRemovals
+  /** The states that leaders have taken before their publication. */
+  readonly #anticipated = new WeakSet<LocalPartition>()
 
   #offset = 0
   /** The image that the next changes start from. After a failed `publish`, it is older than `image`. */
@@ -113,6 +120,24 @@ export class ReplicaSet implements DeltaPublisher {
       if (this.#lacksFollower(replica)) replica.review()
     }
     return inTurns(replicas, review, { clock, signal })
+  }
+
+  /**
+   * Gives a leader its next ISR from committed metadata that is not published yet, because a failover can put seconds of deltas before
+   * it. A leader is at most one partition epoch ahead, so none of those deltas can take it back.
+   */
+  anticipateIsr(replica: Replica, newest: ControllerImage): void {
+    const { leader, partition } = replica
+    if (leader === undefined || this.#anticipated.has(partition)) return
+    const next = newest.partitions.get([partition.topicId, partition.partitionId])
+    if (next?.partitionEpoch !== partition.partitionEpoch + 1) return
+    if (next.leader !== partition.leader || next.leaderEpoch !== partition.leaderEpoch) return
+    // The published minimum may be lower, and the leader would then commit records that the eligible leaders lack.
+    const { minInsyncReplicas } = topicConfig(newest, partition.topicName)
+    if (next.isr.length < Math.min(minInsyncReplicas, next.replicas.length)) return
+    const anticipated = keptPartition(localPartition(this.#context.brokerId, next, newest), this.#lists)
+    this.#anticipated.add(anticipated)
+    replica.update(anticipated)
   }
 
   /** Fails the waiting requests, saves the checkpoints, closes the logs and finishes the removals. */

@@ -15,6 +15,8 @@ export interface IsrProposer {
   rejected(proposal: IsrProposal): void
   /** The controller accepted it, and did not raise the partition epoch. @returns whether to retry */
   ignored?(proposal: IsrProposal): boolean
+  /** The controller accepted it, and a producer waits for it. */
+  urgentAccepted?(proposal: IsrProposal): void
 }
 
 /** Options of {@link InSyncSets}. */
@@ -52,6 +54,7 @@ const settledByMetadata: ReadonlySet<string> = new Set([
 /** A queue of partitions that may have an ISR change, for one loop of requests. */
 class Lane {
   readonly candidates = new Map<string, PartitionName>()
+  isPaused = false
   wake = Promise.withResolvers<void>()
 }
 
@@ -109,6 +112,12 @@ export class InSyncSets implements ChangeReader<Controller> {
     this.#urgent.wake.resolve()
   }
 
+  /** Holds back the changes that no producer waits for, or sends them again. */
+  pauseOrdinary(isPaused: boolean): void {
+    this.#ordinary.isPaused = isPaused
+    this.#ordinary.wake.resolve()
+  }
+
   async close(): Promise<void> {
     this.#closing.abort(new Error('the broker stops'))
     this.#wake()
@@ -125,7 +134,7 @@ export class InSyncSets implements ChangeReader<Controller> {
     let failures = 0
     let requeued = 0
     while (!signal.aborted) {
-      const proposals = this.#takeProposals(lane)
+      const proposals = lane.isPaused ? [] : this.#takeProposals(lane)
       if (proposals.length === 0) {
         requeued = 0
         await lane.wake.promise
@@ -190,7 +199,10 @@ export class InSyncSets implements ChangeReader<Controller> {
 
   #mustRetry(proposal: IsrProposal, results: ReadonlyMap<string, PartitionAnswer>): boolean {
     const { topicId, partitionId, newIsr } = proposal
-    const { error: refusal, partitionEpoch } = results.get(partitionKey(topicId, partitionId)) ?? {}
+    const key = keyOf(proposal)
+    const { error: refusal, partitionEpoch } = results.get(key) ?? {}
+    const isUrgent = this.#inFlight.get(key) === this.#urgent
+    if (refusal === undefined && isUrgent) this.#options.proposer?.urgentAccepted?.(proposal)
     if (refusal === undefined)
       return (
         partitionEpoch === proposal.partitionEpoch && this.#options.proposer?.ignored?.(proposal) === true
