@@ -15,9 +15,11 @@ export interface MemoryBudget {
   readonly requests: MemoryPool
   /** An eighth: the same for requests above a sixteenth of `requests`, which would otherwise hold up all others. */
   readonly largeRequests: MemoryPool
-  /** An eighth: the objects that requests are decoded into. */
+  /** A sixteenth: the objects that requests are decoded into. */
   readonly decoded: MemoryPool
-  /** Three eighths: records that are being read, and responses until they are sent. */
+  /** An eighth: the same for Fetch requests, which keep them during a long poll and would otherwise hold up all others. */
+  readonly decodedFetches: MemoryPool
+  /** Five sixteenths: records that are being read, and responses until they are sent. */
   readonly responses: MemoryPool
   /** An eighth: the records of large batches while they are decompressed. */
   readonly decompressed: MemoryPool
@@ -29,13 +31,14 @@ export interface MemoryBudget {
  * @internal
  */
 export function memoryBudget(maxBytes: number): MemoryBudget {
-  const eighths = (count: number): MemoryPool => new OrderedPool(Math.floor((maxBytes * count) / 8))
+  const sixteenths = (count: number): MemoryPool => new OrderedPool(Math.floor((maxBytes * count) / 16))
   const pools = {
-    requests: eighths(2),
-    largeRequests: eighths(1),
-    decoded: eighths(1),
-    responses: eighths(3),
-    decompressed: eighths(1),
+    requests: sixteenths(4),
+    largeRequests: sixteenths(2),
+    decoded: sixteenths(1),
+    decodedFetches: sixteenths(2),
+    responses: sixteenths(5),
+    decompressed: sixteenths(2),
   }
   const total = (name: 'usedBytes' | 'waiting'): number =>
     Object.values(pools).reduce((sum, pool) => sum + pool[name], 0)

@@ -1,5 +1,7 @@
 import { afterOthers } from '@quorate/base'
+import type { MemoryPool } from '@quorate/broker'
 import type { KafkaApi } from '@quorate/kafka-protocol/codec'
+import { Fetch } from '@quorate/kafka-protocol/messages'
 import { largeCost, requestCost } from './request-cost.ts'
 import type { RequestMemory } from './request-memory.ts'
 
@@ -30,13 +32,13 @@ export class Admission {
   #nextSlice: Promise<void> | undefined
 
   async admit(undecoded: Undecoded): Promise<Admitted> {
-    const { memory, frameBytes, decode } = undecoded
-    const { decoded, responses } = memory.budget
+    const { table, memory, frameBytes, decode } = undecoded
+    const { responses } = memory.budget
     if (frameBytes > smallFrameBytes) while (this.#nextSlice !== undefined) await this.#nextSlice
     const attempt = this.#attempt(undecoded)
     if (attempt.request !== undefined) return attempt
     const { cost } = attempt
-    await memory.reserve(decoded, cost)
+    await memory.reserve(poolOf(table, memory), cost)
     if (mustWaitForResponses(memory, cost)) (await responses.acquire(1))?.resize(0)
     while (this.#nextSlice !== undefined) await this.#nextSlice
     this.#spend(cost)
@@ -48,7 +50,7 @@ export class Admission {
     const request = decode()
     const cost = requestCost(table, request)
     this.#spend(cost)
-    const mayStart = !mustWaitForResponses(memory, cost) && memory.tryReserve(memory.budget.decoded, cost)
+    const mayStart = !mustWaitForResponses(memory, cost) && memory.tryReserve(poolOf(table, memory), cost)
     return { cost, request: mayStart ? request : undefined }
   }
 
@@ -60,6 +62,10 @@ export class Admission {
       this.#nextSlice = undefined
     })
   }
+}
+
+function poolOf(table: KafkaApi, { budget }: RequestMemory): MemoryPool {
+  return table === Fetch ? budget.decodedFetches : budget.decoded
 }
 
 /** A response is counted only once it exists, so a request that may get a large one waits while earlier ones exceed their share. */
