@@ -3,5 +3,6 @@
  *
  * @packageDocumentation
  */
+export type { ListenerFetch, PartitionFeed, Watched } from './replicas/listener-fetch.ts'
 export { replicaProducers } from './replicas/replica-producers.ts'
 export { inspectPartitionLog } from './storage/inspect-log.ts'

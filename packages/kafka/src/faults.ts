@@ -1,6 +1,7 @@
 import { sleep } from '@quorate/base'
 import type { KafkaCodeName } from '@quorate/kafka-protocol'
-import { codeOf, type Failure, failure } from './failure.ts'
+import { codeOf, type Failure, failure, isFailure } from './failure.ts'
+import type { FetchRequest } from './fetch-sessions/fetch-session.ts'
 import type { Call, Handler, Services } from './handlers/handler.ts'
 import { ClientAccess } from './security/access.ts'
 
@@ -18,7 +19,7 @@ interface RequestFault {
  * For tests of clients: chooses the fault of a request, if any. It is not called for ApiVersions and SASL.
  *
  * @param api - the API's name, such as `Produce`
- * @param namesTopic - whether the request names a topic, by name or id, or asks for the metadata of all topics
+ * @param namesTopic - whether the request names a topic, by name or id or through its fetch session, or asks for the metadata of all topics
  *
  * @internal
  */
@@ -39,11 +40,17 @@ export function withFaults(handler: Handler, inject: FaultInjector): Handler {
   const handle = async (request: { readonly topics?: unknown }, call: Call, services: Services) => {
     const { topics } = services.store.image
     const listsAll = listsAllTopics(table.name, request.topics, call.version)
+    const fetch = table.name === 'Fetch' ? (request as FetchRequest) : undefined
+    const session = fetch && services.fetchSessions.find(fetch, call)
+    // Such a response has no partitions, so it would use up a fault without showing it.
+    if (isFailure(session)) return handler.handle(request, call, services)
+    const subject = (): unknown => (fetch ? [fetch.topics, session?.topicsKeptBy(fetch)] : request)
     const namesTopic = (name: string): boolean =>
-      listsAll || mentions(request, [name, ...Array.from(topics.where({ name }), ({ topicId }) => topicId)])
+      listsAll || mentions(subject(), [name, ...Array.from(topics.where({ name }), ({ topicId }) => topicId)])
     const { error, topic, delayMs = 0 } = inject(table.name, namesTopic) ?? {}
     if (delayMs > 0) await sleep(services.clock, delayMs, call.signal)
     if (error === undefined) return handler.handle(request, call, services)
+    session?.makeAllDue()
     const injected = failure(error, 'this error was injected')
     if (openApis.has(table.name)) return { errorCode: codeOf(injected) }
     // A listing omits a denied topic, but reports an error for one that the client names.

@@ -26,6 +26,10 @@ export interface KafkaServer extends AsyncDisposable {
   readonly traffic: KafkaTraffic
   /** The number of transactional ids that this broker coordinates. */
   readonly transactionalIds: number
+  /** The number of consumers' fetch sessions on this broker. */
+  readonly fetchSessions: number
+  /** The partitions in those sessions, which `maxFetchSessionPartitions` limits. */
+  readonly fetchSessionPartitions: number
   /**
    * Starts serving clients. While the broker is fenced, a request closes its connection, so that the client tries another broker.
    *
@@ -83,6 +87,14 @@ class Server implements KafkaServer {
 
   get transactionalIds(): number {
     return this.#services?.transactions.idCount ?? 0
+  }
+
+  get fetchSessions(): number {
+    return this.#services?.fetchSessions.count ?? 0
+  }
+
+  get fetchSessionPartitions(): number {
+    return this.#services?.fetchSessions.partitionCount ?? 0
   }
 
   async listen(): Promise<void> {

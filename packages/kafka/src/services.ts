@@ -4,12 +4,16 @@ import { ProducerIds } from './cluster/producer-ids.ts'
 import { TopicCreator } from './cluster/topic-creator.ts'
 import { GroupCoordinator } from './coordinator/group-coordinator.ts'
 import { TransactionCoordinator } from './coordinator/transaction-coordinator.ts'
+import { FetchSessions } from './fetch-sessions/fetch-sessions.ts'
 import type { Services } from './handlers/handler.ts'
 import { ByteQuotas } from './security/byte-quotas.ts'
+import { ConsumerTurns } from './security/consumer-turns.ts'
 
 type Started =
+  | 'consumerTurns'
   | 'controller'
   | 'features'
+  | 'fetchSessions'
   | 'groups'
   | 'producerIds'
   | 'quotas'
@@ -29,13 +33,16 @@ export function startServices(given: Omit<Services, Started>): Services {
     producerIds: new ProducerIds(controller, broker),
   }
   const groups = new GroupCoordinator(shared)
+  const quotas = new ByteQuotas(store, clock)
   return {
     ...shared,
     groups,
     transactions: new TransactionCoordinator({ ...shared, groups }),
     features: new FeatureGate(store, controller),
     topicCreator: new TopicCreator(controller, settings, logger),
-    quotas: new ByteQuotas(store, clock),
+    quotas,
+    consumerTurns: new ConsumerTurns(quotas, clock),
+    fetchSessions: new FetchSessions(settings.maxFetchSessionPartitions, given.random),
   }
 }
 

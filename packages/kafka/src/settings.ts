@@ -55,6 +55,12 @@ export interface KafkaSettings {
   readonly maxTransactionalIdsPerPartition?: number
   /** Partitions in one transaction. A request that would add more gets POLICY_VIOLATION. @default 10_000 */
   readonly maxPartitionsPerTransaction?: number
+  /**
+   * Partitions in all fetch sessions of a broker (KIP-227). A consumer whose partitions do not fit sends full fetches. 0 turns
+   * sessions off.
+   * @default 200_000
+   */
+  readonly maxFetchSessionPartitions?: number
   /** Connections of all Kafka listeners together; further ones wait (`max.connections`). A dynamic config overrides it. @default 10_000 */
   readonly maxConnections?: number | undefined
   /** Connections from one IP address; further ones are closed (`max.connections.per.ip`). @default no limit */
@@ -109,6 +115,7 @@ export const kafkaSettings = z
     transactionalIdExpirationMs: z.int().min(1).default(604_800_000),
     maxTransactionalIdsPerPartition: z.int().min(1).default(10_000),
     maxPartitionsPerTransaction: z.int().min(1).max(mostPartitionsPerTransaction).default(10_000),
+    maxFetchSessionPartitions: z.int().min(0).default(200_000),
     maxConnections: z.int().min(0).optional(),
     maxConnectionsPerIp: z.int().min(0).optional(),
     maxConnectionsPerIpOverrides: z

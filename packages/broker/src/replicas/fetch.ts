@@ -2,6 +2,7 @@ import { afterOthers } from '@quorate/base'
 import type { MemoryLease } from '../memory/memory-pool.ts'
 import type { PartitionResult } from '../partition/failure.ts'
 import type { RequestContext } from './led-replica.ts'
+import type { ListenerFetch } from './listener-fetch.ts'
 import { Reading } from './reading.ts'
 import type { Fetched, FetchRequest } from './replicas.ts'
 
@@ -19,12 +20,17 @@ const turnsWhileProducersWait = 8
  */
 export async function fetch(
   context: RequestContext,
-  request: FetchRequest,
+  request: ListenerFetch,
 ): Promise<PartitionResult<Fetched>[]> {
-  const { minBytes = 1, maxWaitMs = 0, signal, onLease } = request
+  const { minBytes = 1, maxWaitMs = 0, signal, onLease, feed, onWait } = request
   const deadlineMs = context.clock.now() + maxWaitMs
   const reading = new Reading(context, request)
+  if (request.isThrottled === true) return reading.results()
   for (let isDue = false; ;) {
+    if (feed?.hasMore === true) {
+      reading.add(feed.take(context.find))
+      isDue ||= feed.hasFailed
+    }
     const isFromStart = reading.bytes === 0
     const { batchBytes } = reading
     const lease = batchBytes > 0 ? await reserve(context, batchBytes, request) : undefined
@@ -39,8 +45,10 @@ export async function fetch(
     }
     reading.dropBatches()
     lease?.resize(0)
-    const check = (): true | undefined => reading.hasNews() || undefined
-    isDue ||= (await context.waits.until({ replicas: reading.replicas(), check, timeoutMs, signal })) !== true
+    const check = (): true | undefined => feed?.hasMore === true || reading.hasNews() || undefined
+    const replicas = feed === undefined ? reading.replicas() : [feed.changes]
+    if (!isDue) onWait?.()
+    isDue ||= (await context.waits.until({ replicas, check, timeoutMs, signal })) !== true
     if (isDue) reading.rewind()
   }
 }

@@ -41,7 +41,7 @@ export class Reading {
   bytes = 0
   /** The memory of the batches that are not dropped. */
   heldBytes = 0
-  /** A partition failed or reached a size limit, so the response is due. */
+  /** A partition failed or reached a size limit, or the broker does not serve, so the response is due. */
   isFinal = false
   /** Bytes that were read and not used. A request with many tiny limits must not cause unbounded reads. */
   #discardedBytes = 0
@@ -49,7 +49,7 @@ export class Reading {
   /** The response is nearly full. Each further partition would read a batch, probably in vain. */
   #isFull = false
   readonly #context: RequestContext
-  readonly #cursors: readonly Cursor[]
+  readonly #cursors: Cursor[]
   readonly #maxBytes: number
   readonly #limit: 'endOffset' | 'highWatermark' | 'lastStableOffset'
 
@@ -70,6 +70,10 @@ export class Reading {
     return bytes
   }
 
+  add(partitions: readonly FetchPartition[]): void {
+    for (const partition of partitions) this.#cursors.push(openCursor(this.#context, partition))
+  }
+
   replicas(): LedReplica['replica'][] {
     return this.#cursors.flatMap(({ state }) => (state.error === undefined ? [state.replica] : []))
   }
@@ -87,6 +91,8 @@ export class Reading {
   /** Reads until the request's limits or `memoryBytes` are reached. */
   async advance(memoryBytes: number): Promise<void> {
     this.#memoryLeft = memoryBytes
+    // A fetch without partitions has no cursor that could fail, and would spin on `hasNews`.
+    this.isFinal ||= !this.#context.isServing()
     const readable = memoryBytes > 0 ? this.#cursors.filter((cursor) => this.#hasRecords(cursor)) : []
     // The storage guesses the next read of a single log itself.
     const upcoming = readable.length > 1 ? readable : []

@@ -3,7 +3,7 @@ import type { Replica } from './replica.ts'
 
 /** What a request waits for. */
 export interface Wait<Result> {
-  readonly replicas: readonly Replica[]
+  readonly replicas: readonly Pick<Replica, 'unwatch' | 'watch'>[]
   /** Called at once, and whenever one of the replicas changes, until it returns a result. */
   readonly check: () => Result | undefined
   readonly timeoutMs: number

@@ -1,4 +1,5 @@
 import type { RpcContext } from '@quorate/transport'
+import type { ConnectionState } from '../listener/connection-state.ts'
 import type { Header } from '../listener/kafka-api.ts'
 import type { RequestMemory } from '../listener/request-memory.ts'
 import type { ClientAccess } from '../security/access.ts'
@@ -13,6 +14,7 @@ export class ClientCall implements Call {
   readonly listener: string
   readonly access: ClientAccess
   readonly memory: RequestMemory
+  readonly connection: ConnectionState
   readonly release: () => void
   readonly #context: RpcContext
 
@@ -29,6 +31,7 @@ export class ClientCall implements Call {
     this.listener = listener
     this.access = access
     this.memory = memory
+    this.connection = memory.connection
     this.release = () => {
       context.release?.()
       memory.passTurn()

@@ -1,55 +1,121 @@
 import type { Fetched, FetchPartition } from '@quorate/broker'
-import { KafkaCode } from '@quorate/kafka-protocol'
-import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
+import type { ListenerFetch } from '@quorate/broker/internal'
 import { Fetch } from '@quorate/kafka-protocol/messages'
 import { codeOf, type Failure, failure, isFailure } from '../failure.ts'
+import {
+  type FetchRequest,
+  type FetchSession,
+  firstVersionWithTopicIds,
+  readCommitted,
+  type TopicKey,
+} from '../fetch-sessions/fetch-session.ts'
+import { partitionCountOf } from '../fetch-sessions/fetch-sessions.ts'
+import { type Listed, SessionFeed } from '../fetch-sessions/session-feed.ts'
+import { forVersion, responsesOf, sizeOf } from './fetch-response.ts'
 import { type Call, serve, type Services } from './handler.ts'
 import { groupRepeats } from './repeats.ts'
-import { throttle } from './throttle.ts'
 import { topicIdFor } from './topic-lookup.ts'
-import { isZstd } from './zstd.ts'
 
-type Topic = KafkaRequest<typeof Fetch>['topics'][number]
+type Topic = FetchRequest['topics'][number]
+type Limits = Omit<ListenerFetch, 'feed' | 'partitions'>
 
-const readCommitted = 1
-const firstVersionWithStorageError = 6
-const firstVersionWithZstd = 10
-const firstVersionWithTopicIds = 13
+/** Slows a throttled client that asks for no wait, and ignores its throttle time. */
+const shortestHoldMs = 500
 
-/** Never opens a fetch session (KIP-227). The response has session id 0, so clients keep sending full requests. */
 export const fetch = serve(Fetch, async (request, call, services) => {
-  const { quotas, replicas } = services
-  if (request.sessionEpoch > 0) return { errorCode: KafkaCode.FETCH_SESSION_ID_NOT_FOUND }
-  const overQuotaMs = await throttle('consumer_byte_rate', call, services)
-  if (overQuotaMs > 0) return { throttleTimeMs: overQuotaMs }
+  const { fetchSessions, consumerTurns, quotas, traffic, clock } = services
+  const continued = fetchSessions.apply(request, call)
+  if (isFailure(continued)) return { errorCode: codeOf(continued) }
+  if ((continued?.size ?? partitionCountOf(request)) === 0) return {}
 
+  let { maxWaitMs } = request
+  if (consumerTurns.join(call)) {
+    const beganMs = clock.now()
+    const signal = call.memory.waitSignal(call.signal)
+    const throttleTimeMs = await consumerTurns.wait(call, Math.max(shortestHoldMs, maxWaitMs), signal)
+    if (throttleTimeMs > 0) {
+      if (continued !== undefined) return { sessionId: continued.id, throttleTimeMs }
+      // Some clients take a full response that omits their partitions for an error.
+      const listed = await readAll(request, { maxBytes: 0, isThrottled: true }, call, services)
+      return { responses: responsesOf(listed), throttleTimeMs }
+    }
+    maxWaitMs -= clock.now() - beganMs
+  }
+
+  try {
+    const session = continued ?? fetchSessions.open(request, call)
+    const limits = limitsOf(request, maxWaitMs, call, services)
+    const listed = await (session
+      ? readDue(session, limits, call, services)
+      : readAll(request, limits, call, services))
+    const bytes = sizeOf(listed)
+    traffic.bytesOut += bytes
+    const throttleTimeMs = quotas.charge('consumer_byte_rate', call, bytes)
+    return { sessionId: session?.id ?? 0, responses: responsesOf(listed), throttleTimeMs }
+  } finally {
+    consumerTurns.leave(call.connection)
+  }
+})
+
+function limitsOf(request: FetchRequest, maxWaitMs: number, call: Call, { consumerTurns }: Services): Limits {
   const { memory } = call
-  const topics = distinctTopics(request.topics)
-  const topicIds = topics.map((topic) => resolve(topic, call, services))
-  const partitions = topics.flatMap((topic, index) => partitionsOf(topic, topicIds[index]!))
-  const maxBytes = Math.min(request.maxBytes, quotas.burstBytes('consumer_byte_rate', call))
-  const results = await replicas.fetch({
-    partitions,
+  const maxBytes = Math.min(request.maxBytes, consumerTurns.maxBytes(call))
+  return {
     maxBytes: Math.max(0, maxBytes),
     minBytes: Math.max(0, Math.min(request.minBytes, maxBytes)),
-    maxWaitMs: topicIds.some(isFailure) ? 0 : Math.max(0, request.maxWaitMs),
+    maxWaitMs: Math.max(0, maxWaitMs),
     upTo: request.isolationLevel === readCommitted ? 'last-stable-offset' : 'high-watermark',
     signal: memory.waitSignal(call.signal),
     onLease: (lease) => memory.keep(memory.budget.responses, lease),
-  })
+    // A long poll must not hold up the other consumers of its quota.
+    onWait: () => consumerTurns.leave(call.connection),
+  }
+}
 
+async function readDue(
+  session: FetchSession,
+  limits: Limits,
+  call: Call,
+  services: Services,
+): Promise<Listed> {
+  const feed = new SessionFeed(session, (topic) => resolve(topic, call, services))
+  return feed.finish(await read({ ...limits, partitions: [], feed }, call, services))
+}
+
+async function readAll(
+  request: FetchRequest,
+  limits: Limits,
+  call: Call,
+  services: Services,
+): Promise<Listed> {
+  const topics = distinctTopics(request.topics)
+  const topicIds = topics.map((topic) => resolve(topic, call, services))
+  const partitions = topics.flatMap((topic, index) => partitionsOf(topic, topicIds[index]!))
+  const results = await read(
+    { ...limits, partitions, ...(topicIds.some(isFailure) && { maxWaitMs: 0 }) },
+    call,
+    services,
+  )
   let next = 0
-  const responses = topics.map((topic, index) => {
-    const topicId = topicIds[index]
-    const partitionResponses = topic.partitions.map(({ partition }) =>
-      responseOf(partition, isFailure(topicId) ? topicId : results[next++]!, call),
-    )
-    return { topic: topic.topic, topicId: topic.topicId, partitions: partitionResponses }
-  })
-  const bytes = sizeOf(results)
-  services.traffic.bytesOut += bytes
-  return { responses, throttleTimeMs: quotas.charge('consumer_byte_rate', call, bytes) }
-})
+  return new Map(
+    topics.map((topic, index) => {
+      const topicId = topicIds[index]
+      const listed = topic.partitions.map(({ partition }) => ({
+        partitionId: partition,
+        result: isFailure(topicId) ? topicId : results[next++]!,
+      }))
+      return [topic, listed]
+    }),
+  )
+}
+
+async function read(
+  request: ListenerFetch,
+  { version }: Call,
+  { replicas }: Services,
+): Promise<(Failure | Fetched)[]> {
+  return (await replicas.fetch(request)).map((result) => forVersion(result, version))
+}
 
 /** The last position of a repeated partition counts. */
 function distinctTopics(topics: readonly Topic[]): Topic[] {
@@ -65,7 +131,7 @@ function distinctTopics(topics: readonly Topic[]): Topic[] {
   }))
 }
 
-function resolve({ topic, topicId }: Topic, call: Call, services: Services): string | Failure {
+function resolve({ topic, topicId }: TopicKey, call: Call, services: Services): string | Failure {
   if (call.version < firstVersionWithTopicIds) return topicIdFor('read', topic, call, services)
   const name = services.store.image.topics.get(topicId)?.name
   if (name === undefined) return failure('UNKNOWN_TOPIC_ID', `topic ${topicId} does not exist`)
@@ -81,30 +147,4 @@ function partitionsOf({ partitions }: Topic, topicId: string | Failure): FetchPa
     fetchOffset,
     maxBytes: Math.max(0, partitionMaxBytes),
   }))
-}
-
-function responseOf(partitionIndex: number, result: Fetched | Failure, { version }: Call) {
-  const failed = (errorCode: number) => ({ partitionIndex, errorCode, highWatermark: -1 })
-  if (isFailure(result)) {
-    const isTooNew = result.error === 'KAFKA_STORAGE_ERROR' && version < firstVersionWithStorageError
-    return failed(isTooNew ? KafkaCode.NOT_LEADER_OR_FOLLOWER : codeOf(result))
-  }
-  const { batches, highWatermark, lastStableOffset, logStartOffset, abortedTransactions = null } = result
-  if (version < firstVersionWithZstd && batches.some(isZstd))
-    return failed(KafkaCode.UNSUPPORTED_COMPRESSION_TYPE)
-  return {
-    partitionIndex,
-    highWatermark,
-    lastStableOffset,
-    logStartOffset,
-    abortedTransactions,
-    records: batches,
-  }
-}
-
-function sizeOf(results: readonly (Fetched | Failure)[]): number {
-  let bytes = 0
-  for (const result of results)
-    if (!isFailure(result)) for (const batch of result.batches) bytes += batch.length
-  return bytes
 }

@@ -9,10 +9,13 @@ import type { ProducerIds } from '../cluster/producer-ids.ts'
 import type { TopicCreator } from '../cluster/topic-creator.ts'
 import type { GroupCoordinator } from '../coordinator/group-coordinator.ts'
 import type { TransactionCoordinator } from '../coordinator/transaction-coordinator.ts'
+import type { FetchSessions } from '../fetch-sessions/fetch-sessions.ts'
+import type { ConnectionState } from '../listener/connection-state.ts'
 import type { Outcome } from '../listener/kafka-api.ts'
 import type { RequestMemory } from '../listener/request-memory.ts'
 import type { ClientAccess } from '../security/access.ts'
 import type { ByteQuotas } from '../security/byte-quotas.ts'
+import type { ConsumerTurns } from '../security/consumer-turns.ts'
 import type { Settings } from '../settings.ts'
 import type { Traffic } from '../traffic.ts'
 
@@ -27,6 +30,7 @@ export interface Call {
   readonly access: ClientAccess
   /** Counts what the request holds against the broker's budget. */
   readonly memory: RequestMemory
+  readonly connection: ConnectionState
   /** Aborts when the connection closes. */
   readonly signal: AbortSignal
   /** Lets the connection's next request start. Responses keep their order. */
@@ -45,6 +49,8 @@ export interface Services {
   readonly topicCreator: TopicCreator
   readonly producerIds: ProducerIds
   readonly quotas: ByteQuotas
+  readonly consumerTurns: ConsumerTurns
+  readonly fetchSessions: FetchSessions
   readonly traffic: Traffic
   readonly settings: Settings
   readonly defaultReplicationFactor: number

@@ -9,7 +9,7 @@ import { type Failure, failure, isFailure, statusOf } from '../failure.ts'
 import type { VerifiedProducer } from '../machine/machine.ts'
 import { type Call, serve, type Services } from './handler.ts'
 import { groupRepeats } from './repeats.ts'
-import { throttle } from './throttle.ts'
+import { chargeProducer, holdProducer } from './throttle.ts'
 import { catchUpFor, topicIdFor } from './topic-lookup.ts'
 import { type Verified, verifiedAgain, verifyProduce } from './verify-produce.ts'
 import { isZstd } from './zstd.ts'
@@ -27,8 +27,7 @@ const maxRecordErrors = 1_000
 
 export const produce = serve(Produce, async (request, call, services) => {
   const { topicData, acks } = request
-  const { quotas, traffic } = services
-  await throttle('producer_byte_rate', call, services)
+  await holdProducer(call, services)
   await catchUpFor(
     topicData.map(({ name }) => name),
     services,
@@ -37,8 +36,8 @@ export const produce = serve(Produce, async (request, call, services) => {
   const verified = transactionalId ? await verifyProduce(transactionalId, request, call, services) : undefined
   const started = await startAppends(request, verified, call, services)
   const bytes = sizeOf(request)
-  traffic.bytesIn += bytes
-  const throttleTimeMs = quotas.charge('producer_byte_rate', call, bytes)
+  services.traffic.bytesIn += bytes
+  const throttleTimeMs = chargeProducer(bytes, call, services)
   // Every batch has its offsets now, so the producer's next request can share the disk write and the replication round.
   call.release()
   const results = await Promise.all(

@@ -8,6 +8,7 @@ import {
   TransportError,
 } from '@quorate/transport'
 import type { ControlledConnection, FlowControl } from '@quorate/transport-tcp'
+import { ConnectionState } from './connection-state.ts'
 import { type ConnectionAccount, RequestMemory } from './request-memory.ts'
 import { type Holding, stallCheckMs, type Stalls } from './stalls.ts'
 
@@ -35,6 +36,7 @@ const patience = { sending: 1_000 / stallCheckMs, reading: 5_000 / stallCheckMs 
  */
 export class ConnectionFlow implements FlowControl, ConnectionAccount {
   ownBytes = ownBytes
+  readonly state = new ConnectionState()
   readonly stalls: Stalls
   readonly #connection: ControlledConnection
   readonly #context: FlowContext
@@ -101,6 +103,7 @@ export class ConnectionFlow implements FlowControl, ConnectionAccount {
 
   end(): void {
     this.#isEnded = true
+    this.state.close()
     this.#waitForMemory?.abort()
     this.#incoming?.finish()
     this.#countResponses()

@@ -55,7 +55,8 @@ export function bind<Table extends KafkaApi>(
   const admitted = async ({ header, admit }: Received, context: RpcContext): Promise<unknown> => {
     const { cost, request } = await admit()
     const response = await handler({ header, request: request as KafkaRequest<Table> }, context)
-    if (cost >= largeCost) limitErrorMessages(response)
+    // A Fetch response has no messages.
+    if (cost >= largeCost && name !== 'Fetch') limitErrorMessages(response)
     return response
   }
   return { api, handler: admitted as HandledApi['handler'] }

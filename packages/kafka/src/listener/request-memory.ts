@@ -1,11 +1,13 @@
 import type { Cancel, Clock } from '@quorate/base'
 import type { MemoryBudget, MemoryLease, MemoryPool } from '@quorate/broker'
+import type { ConnectionState } from './connection-state.ts'
 import type { Holding, Stalls } from './stalls.ts'
 
 /** What the requests of one connection share. */
 export interface ConnectionAccount {
   /** What is left of the bytes that a connection may use without the budget. */
   ownBytes: number
+  readonly state: ConnectionState
   readonly stalls: Stalls
   /** The connection's next request may start. */
   passTurn(request: RequestMemory): void
@@ -28,6 +30,10 @@ export class RequestMemory {
   constructor(budget: MemoryBudget, account: ConnectionAccount) {
     this.budget = budget
     this.#account = account
+  }
+
+  get connection(): ConnectionState {
+    return this.#account.state
   }
 
   /** Takes `bytes` from the connection's own memory or from `pool`, if that needs no wait. */

@@ -46,6 +46,11 @@ export class ByteQuotas {
     return Math.ceil((this.#quotaOf(name, client)?.rate ?? Infinity) * burstSeconds)
   }
 
+  /** A key that is equal for the clients that share a quota, or undefined for a client without one. */
+  bucketOf(name: ByteRate, client: QuotaClient): string | undefined {
+    return this.#quotaOf(name, client)?.bucket
+  }
+
   /** The most specific quota, in Kafka's order. Each client that falls under a default has a bucket of its own. */
   #quotaOf(
     name: ByteRate,

@@ -67,6 +67,16 @@ export function registerNodeMetrics(registry: Registry, node: MeasuredNode): voi
       'Transactional ids that this broker coordinates',
       () => kafka.transactionalIds,
     )
+    gauge(
+      'kafka_server_fetchsessioncache_numincrementalfetchsessions',
+      'Fetch sessions of consumers',
+      () => kafka.fetchSessions,
+    )
+    gauge(
+      'kafka_server_fetchsessioncache_numincrementalfetchpartitionscached',
+      'Partitions in the fetch sessions of consumers',
+      () => kafka.fetchSessionPartitions,
+    )
   }
   registry.registerMetric(replicaLag(node))
   registerProcessMetrics({ Counter, Gauge, Histogram }, registry)

@@ -45,6 +45,7 @@ const kafkaNumbers = {
   retentionCheckIntervalMs: 'log.retention.check.interval.ms',
   compactionIntervalMs: 'log.cleaner.backoff.ms',
   memoryBudgetBytes: 'quorate.memory.budget.bytes',
+  maxFetchSessionPartitions: 'quorate.max.fetch.session.partitions',
   maxConnections: 'max.connections',
   maxConnectionsPerIp: 'max.connections.per.ip',
   maxConnectionCreationRate: 'max.connection.creation.rate',

@@ -1,0 +1,108 @@
+// Virtual time.
+import { setTimeout as sleep } from 'node:timers/promises'
+import { AlterClientQuotas, Fetch, ListGroups, Produce } from '@quorate/kafka-protocol/messages'
+import t, { type Test } from 'tap'
+import { startKafka } from '../../../src/embedded/index.ts'
+import { batchOf, produce } from '../support/requests.ts'
+import { positions, sessionOn } from '../support/session-client.ts'
+import { type WireClient, wireClient } from '../support/wire-client.ts'
+
+const bytesPerSecond = 1_000
+/** A batch that takes this many seconds of the quota. */
+const batchFor = (seconds: number) => batchOf(['x'.repeat(seconds * bytesPerSecond - 70)])
+
+async function start(t: Test) {
+  const kafka = await startKafka({
+    topics: ['t', 'idle'],
+    sessionTimeoutMs: 60_000,
+    replication: { memoryBudgetBytes: 16 * 2 ** 20 },
+  })
+  t.teardown(() => kafka.close())
+  const connect = async (clientId = 'limited') => {
+    const client = await wireClient(kafka.bootstrapServers[0]!, clientId)
+    t.teardown(() => client[Symbol.dispose]())
+    return client
+  }
+  const free = await connect('free')
+  const ops = ['producer_byte_rate', 'consumer_byte_rate'].map((key) => ({ key, value: bytesPerSecond }))
+  await free.request(AlterClientQuotas, {
+    entries: [{ entity: [{ entityType: 'client-id', entityName: 'limited' }], ops }],
+  })
+  const each = <Result>(length: number, run: (client: WireClient, index: number) => Promise<Result>) =>
+    Promise.all(Array.from({ length }, async (_, index) => run(await connect(), index)))
+  return { connect, free, each }
+}
+
+async function timed<Result>(request: Promise<Result>) {
+  const beganMs = performance.now()
+  return { ...(await request), ms: performance.now() - beganMs }
+}
+
+t.test('producers that share a quota and obey their throttle times are not held', async (t) => {
+  const { each } = await start(t)
+  const beganMs = performance.now()
+  const errors = new Set<string>()
+  let longestMs = 0
+  await each(24, async (client) => {
+    for (let round = 0; round < 2; round++) {
+      const { ms, error, throttleTimeMs } = await timed(produce(client, 't', batchFor(2)))
+      errors.add(error)
+      longestMs = Math.max(longestMs, ms)
+      await sleep(throttleTimeMs)
+    }
+  })
+  t.same([...errors], ['NONE'])
+  t.ok(longestMs < 5_100, `${longestMs} ms`)
+  t.ok(performance.now() - beganMs > 85_000, 'the quota holds')
+})
+
+t.test(
+  'a new connection is held for 5 s, and one that ignores its throttle time for that time',
+  async (t) => {
+    const { connect } = await start(t)
+    await produce(await connect(), 't', batchFor(30))
+    const client = await connect()
+    const first = await timed(produce(client, 't', batchFor(1)))
+    const second = await timed(produce(client, 't', batchFor(1)))
+    t.same(
+      [first.ms, first.throttleTimeMs, second.ms].map((ms) => Math.round(ms / 1_000)),
+      [5, 16, 16],
+    )
+  },
+)
+
+t.test('the consumers of a quota take turns, whether they are eager, obedient, slow or idle', async (t) => {
+  const { free, each, connect } = await start(t)
+  await produce(free, 't', batchFor(3))
+  const idle = sessionOn(await connect())
+  const idlePoll = sleep(1_000).then(() => idle({ idle: 0 }, { maxWaitMs: 100_000 }))
+  const endMs = performance.now() + 120_000
+  let longestMs = 0
+  const counts = await each(9, async (client, index) => {
+    const next = sessionOn(client)
+    let count = 0
+    while (performance.now() < endMs) {
+      const { listed, throttleTimeMs, ms } = await next({ t: 0 }, index % 2 ? { sessionEpoch: -1 } : {})
+      count += listed['t']?.length ?? 0
+      longestMs = Math.max(longestMs, ms)
+      if (index >= 2) await sleep(throttleTimeMs + (index === 8 ? 4_000 : 10 * index))
+    }
+    return count
+  })
+  const total = counts.reduce((sum, count) => sum + count)
+  t.ok(Math.min(...counts) >= 3 && Math.max(...counts) <= 7, counts.join())
+  t.ok(total >= 40 && total <= 46, `the quota is used, and holds: ${total}`)
+  t.ok(longestMs < 600, `${longestMs} ms`)
+  t.ok((await idlePoll).ms < 100_100, 'the hold is part of the wait')
+})
+
+t.test('long polls of many partitions do not hold the memory of other requests', async (t) => {
+  const { free, each } = await start(t)
+  const topics = Array.from({ length: 200 }, () => positions({ idle: 0 })[0]!)
+  const polls = each(15, (client) => client.request(Fetch, { maxWaitMs: 5_000, minBytes: 1, topics }, 12))
+  await sleep(100)
+  const partitionData = Array.from({ length: 140 }, () => ({ index: 0, records: batchOf(['a']) }))
+  t.ok((await timed(free.request(Produce, { acks: 1, topicData: [{ name: 't', partitionData }] }))).ms < 200)
+  t.ok((await timed(free.request(ListGroups, {}))).ms < 200)
+  await polls
+})
