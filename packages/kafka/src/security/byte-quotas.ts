@@ -27,18 +27,25 @@ export class ByteQuotas {
     this.#clock = clock
   }
 
-  /** Counts `bytes` against the client's quota. @returns the milliseconds until the client is within its quota again */
-  charge(name: ByteRate, client: QuotaClient, bytes: number): number {
+  /**
+   * Counts `bytes` against the client's quota.
+   *
+   * @param longestMs - limits the result and the debt that this charge leaves, unless `bytes` alone take longer
+   * @returns the milliseconds until the client is within its quota again
+   */
+  charge(name: ByteRate, client: QuotaClient, bytes: number, longestMs = Infinity): number {
     const quota = this.#quotaOf(name, client)
     if (quota === undefined) return 0
     const { rate, bucket } = quota
     const nowMs = this.#clock.now()
     const { tokens: before = Infinity, atMs = nowMs } = this.#buckets.get(bucket) ?? {}
-    const tokens = Math.min(rate * burstSeconds, before + (rate * (nowMs - atMs)) / 1_000) - bytes
+    const refilled = Math.min(rate * burstSeconds, before + (rate * (nowMs - atMs)) / 1_000)
+    const debt = Math.min(bytes - refilled, Math.max(bytes, (rate * longestMs) / 1_000))
+    const tokens = Math.min(refilled, -debt)
     this.#buckets.delete(bucket)
     this.#buckets.set(bucket, { tokens, atMs: nowMs })
     if (this.#buckets.size > maxBuckets) this.#buckets.delete(this.#buckets.keys().next().value!)
-    return tokens >= 0 ? 0 : Math.min(Math.ceil((-tokens / rate) * 1_000), 0x7fff_ffff)
+    return debt <= 0 ? 0 : Math.min(Math.ceil((debt / rate) * 1_000), 0x7fff_ffff)
   }
 
   /** The most bytes that one response should carry, so that a throttled consumer is delayed by seconds rather than minutes. */

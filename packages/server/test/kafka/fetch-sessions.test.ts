@@ -1,9 +1,9 @@
 // Virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freeAddress } from '@quorate/base/testing'
+import { freePort } from '@quorate/base/testing'
 import { AclOperation, ResourceType, topicNamed } from '@quorate/controller'
 import * as api from '@quorate/kafka-protocol/messages'
-import { until } from '@quorate/testkit'
+import { eventually, until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { startKafka, type StartKafkaOptions } from '../../src/embedded/index.ts'
 import { batchOf, produce, produceRequest, transactionalProducer } from './support/requests.ts'
@@ -155,8 +155,13 @@ t.test('another isolation level and a commit both reveal the records of a transa
 })
 
 t.test('one limit covers the partitions of all sessions, and metrics report them', async (t) => {
-  const httpPort = Number((await freeAddress()).split(':')[1])
-  const { next, connect } = await start(t, { httpPort, settings: { maxFetchSessionPartitions: 3 } })
+  let httpPort = 0
+  let started!: Awaited<ReturnType<typeof start>>
+  await eventually('the broker finds the port after that of the controller free', async () => {
+    httpPort = await freePort()
+    return (started = await start(t, { httpPort, settings: { maxFetchSessionPartitions: 3 } }))
+  })
+  const { next, connect } = started
   const counts = async () => {
     const response = await fetch(`http://127.0.0.1:${httpPort + 1}/metrics`)
     return Array.from(

@@ -71,6 +71,14 @@ t.test(
   },
 )
 
+t.test('only its own bytes throttle a producer beyond the default delivery timeout', async (t) => {
+  const { each, connect } = await start(t)
+  const results = await each(30, (client) => produce(client, 't', batchFor(5)))
+  t.equal(Math.max(...results.map(({ throttleTimeMs }) => throttleTimeMs)), 110_000)
+  const { throttleTimeMs } = await produce(await connect(), 't', batchFor(200))
+  t.equal(Math.round(throttleTimeMs / 1_000), 200)
+})
+
 t.test('the consumers of a quota take turns, whether they are eager, obedient, slow or idle', async (t) => {
   const { free, each, connect } = await start(t)
   await produce(free, 't', batchFor(3))
