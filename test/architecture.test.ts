@@ -84,7 +84,7 @@ const libraries: Readonly<Record<string, readonly string[]>> = {
 const upwardAlias = 'packages/raft/src/compat/rpc.ts'
 
 /** The simulator is not published, and runs Kafka's handlers without their sockets. */
-const handlersInSimulator = 'packages/sim/src/transactions/kafka-broker.ts'
+const handlersInSimulator = 'packages/sim/src/records/kafka-broker.ts'
 
 function sources(pattern: string): string[] {
   return globSync(pattern, { cwd: root }).map((file) => file.split(sep).join('/'))

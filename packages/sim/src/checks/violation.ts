@@ -131,6 +131,7 @@ export type Rule =
   | 'no committed record is lost'
   | 'intact in-sync replicas lead after a power cut'
   | 'no record is duplicated'
+  | 'a fetch session agrees with its client'
   | 'records keep their order'
   | 'only committed transactions are read'
   | 'no committed transaction is lost'

@@ -67,6 +67,24 @@ export class BrokerDisks {
     )
   }
 
+  /** Sends an operator's request through any running broker. It may fail. */
+  send(request: (store: Store<Controller>) => Promise<unknown>): void {
+    const running = this.running()
+    if (running.length === 0) return
+    const { host, store } = this.#options.random.pick(running)
+    host.enter(() => {
+      request(store).catch((error: unknown) => {
+        if (errorCode(error)?.startsWith('STORE_') !== true) throw error
+      })
+    })
+  }
+
+  newTopic(name: string, numPartitions: number, own: Readonly<Record<string, string>> = {}) {
+    const all = { 'min.insync.replicas': String(this.minInsyncReplicas), ...own }
+    const configs = Object.entries(all).map(([config, value]) => ({ name: config, value }))
+    return { name, numPartitions, replicationFactor: Math.min(3, this.members.size), configs }
+  }
+
   /** Creates the topics `plain` and `compacted`, unless there are topics. */
   createTopics(image: ControllerImage, compactedConfigs: Readonly<Record<string, string>> = {}): void {
     const { monitor, random, fetchTimeoutMs } = this.#options
@@ -76,18 +94,13 @@ export class BrokerDisks {
     if (image.topics.size > 0 || usable < replicationFactor || monitor.nowMs < this.#nextCreationMs) return
     this.#nextCreationMs = monitor.nowMs + fetchTimeoutMs
     const { host, store } = random.pick([...this.members.values()])
-    const topic = (name: string, numPartitions: number, own: Record<string, string>) => {
-      const all = { 'min.insync.replicas': String(this.minInsyncReplicas), ...own }
-      const configs = Object.entries(all).map(([config, value]) => ({ name: config, value }))
-      return { name, numPartitions, replicationFactor, configs }
-    }
     const compacted = {
       'cleanup.policy': 'compact,delete',
       'segment.ms': '1',
       'min.cleanable.dirty.ratio': '0.1',
       ...compactedConfigs,
     }
-    const topics = [topic('plain', 2, {}), topic('compacted', 1, compacted)]
+    const topics = [this.newTopic('plain', 2), this.newTopic('compacted', 1, compacted)]
     host.enter(() => {
       store.execute.createTopics({ topics }).catch((error: unknown) => {
         if (errorCode(error)?.startsWith('STORE_') !== true) throw error

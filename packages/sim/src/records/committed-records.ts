@@ -53,8 +53,8 @@ export class CommittedRecords {
     this.endOffset = Math.max(this.endOffset, offset + 1)
   }
 
-  /** A consumer received `fetched` for `fetchOffset`, without a size limit. @throws Violation */
-  consumed(fetchOffset: number, { batches, logEndOffset }: Fetched): void {
+  /** A consumer received `fetched` for `fetchOffset`. @throws Violation */
+  consumed(fetchOffset: number, { batches, logEndOffset }: Pick<Fetched, 'batches' | 'logEndOffset'>): void {
     const records = decode(batches)
     for (const [offset, record] of records) this.learn(offset, record)
     const lastOffset = [...records.keys()].at(-1) ?? -1

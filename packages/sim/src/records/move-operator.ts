@@ -1,4 +1,3 @@
-import { errorCode } from '@quorate/base'
 import type { Partition } from '@quorate/broker'
 import { ConfigOperation, ConfigResource, type Controller, type ControllerImage } from '@quorate/controller'
 import type { Store } from '@quorate/store'
@@ -33,7 +32,7 @@ export class MoveOperator {
     const partition = random.pick([...image.partitions])
     if (partition.addingReplicas.length === 0) this.#move(image, partition, 'movesThrottled')
     else if (random.chance(0.6)) this.#move(image, partition, 'movesRetargeted')
-    else this.#send((store) => this.#reassign(store, image, partition, null, 'movesCancelled'))
+    else this.#disks.send((store) => this.#reassign(store, image, partition, null, 'movesCancelled'))
   }
 
   #move(image: ControllerImage, partition: Partition, counted: 'movesRetargeted' | 'movesThrottled'): void {
@@ -56,7 +55,7 @@ export class MoveOperator {
         configs: throttled.map((side) => set(`${side}.replication.throttled.replicas`, '*')),
       },
     ]
-    this.#send(async (store) => {
+    this.#disks.send(async (store) => {
       await store.execute.incrementalAlterConfigs({ resources })
       await this.#reassign(store, image, partition, replicas, counted)
     })
@@ -79,7 +78,7 @@ export class MoveOperator {
   #unregisterOriginals({ replicas, addingReplicas }: Partition): void {
     this.#mayUnregister = false
     const originals = replicas.filter((id) => !addingReplicas.includes(id))
-    this.#send((store) =>
+    this.#disks.send((store) =>
       Promise.all(originals.map((brokerId) => store.attempt.unregisterBroker({ brokerId }))),
     )
   }
@@ -89,18 +88,7 @@ export class MoveOperator {
     if (names.every((name) => image.configs.get([ConfigResource.broker, '', name]) === undefined)) return
     const configs = names.map((name) => ({ name, configOperation: ConfigOperation.delete }))
     const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs }]
-    this.#send((store) => store.execute.incrementalAlterConfigs({ resources }))
-  }
-
-  #send(request: (store: Store<Controller>) => Promise<unknown>): void {
-    const running = this.#disks.running()
-    if (running.length === 0) return
-    const { host, store } = this.#options.random.pick(running)
-    host.enter(() => {
-      request(store).catch((error: unknown) => {
-        if (errorCode(error)?.startsWith('STORE_') !== true) throw error
-      })
-    })
+    this.#disks.send((store) => store.execute.incrementalAlterConfigs({ resources }))
   }
 }
 

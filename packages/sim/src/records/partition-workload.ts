@@ -12,6 +12,7 @@ export interface Target {
 /** The clients of one partition: idempotent producers, a producer with `acks=1`, a consumer and an operator. */
 export class PartitionWorkload {
   readonly id: PartitionId
+  readonly topicName: string
   readonly name: string
   readonly committed: CommittedRecords
   /** By broker: the offset up to which its log was compared with `committed`. */
@@ -24,6 +25,7 @@ export class PartitionWorkload {
 
   constructor({ topicId, partitionId }: Partition, topicName: string, options: ApplicationOptions) {
     this.id = { topicId, partitionId }
+    this.topicName = topicName
     this.name = `${topicName}-${partitionId}`
     this.committed = new CommittedRecords(this.name, topicName === 'compacted')
     this.#options = options

@@ -8,6 +8,7 @@ import { BrokerDisks } from './broker-disks.ts'
 import { checkElection, hasOnlyCopies, isStuckMove } from './move-checks.ts'
 import { MoveOperator } from './move-operator.ts'
 import { PartitionWorkload } from './partition-workload.ts'
+import { SessionWorkload } from './session-workload.ts'
 import { Weather } from './weather.ts'
 
 /** Runs clients against brokers with storage, and checks what the clients see and the disks hold. */
@@ -17,6 +18,7 @@ export class RecordPlane implements BrokerExtension {
   readonly #options: ApplicationOptions
   readonly #weather: Weather
   readonly #operator: MoveOperator | undefined
+  readonly #sessions: SessionWorkload
   readonly #workloads = new Map<string, PartitionWorkload>()
   #seen: ControllerImage | undefined
   #nextStepMs = 0
@@ -26,6 +28,7 @@ export class RecordPlane implements BrokerExtension {
     this.#options = options
     this.#weather = new Weather(options, faults)
     this.disks = new BrokerDisks(options, this.#weather, (image) => this.#noteElections(image))
+    this.#sessions = new SessionWorkload(options, this.disks)
     this.#operator = faults.hasFaults ? new MoveOperator(options, this.disks) : undefined
   }
 
@@ -50,17 +53,22 @@ export class RecordPlane implements BrokerExtension {
     this.disks.createTopics(image)
     this.#operator?.step(image, this.#weather.isCalm)
     for (const workload of this.#workloads.values()) workload.step(targets, this.#weather)
+    this.#sessions.step(image, [...this.#workloads.values()], this.#weather)
   }
 
   missing(image: ControllerImage): string | undefined {
     this.#weather.calm()
-    for (const { id, missing } of this.#workloads.values()) {
-      const { isr, replicas } = image.partitions.get([id.topicId, id.partitionId])!
+    for (const partition of image.partitions) {
+      const { isr, replicas } = partition
+      const workload = this.#workloadOf(image, partition)
+      const missing = workload.missing ?? this.#sessions.missingIn(workload)
       if (missing !== undefined && isr.length >= Math.min(this.disks.minInsyncReplicas, replicas.length))
         return missing
     }
     const stuck = [...image.partitions].find((partition) => isStuckMove(image, partition))
-    return stuck && `${logName(stuck)} is being reassigned, and has no leader`
+    return stuck
+      ? `${logName(stuck)} is being reassigned, and has no leader`
+      : this.#sessions.missingDeletion(image)
   }
 
   #workloadOf(image: ControllerImage, partition: Partition): PartitionWorkload {
@@ -86,6 +94,11 @@ export class RecordPlane implements BrokerExtension {
   #noteChanges(image: ControllerImage): void {
     const { monitor } = this.#options
     const { reach } = monitor
+    for (const [key, { id }] of this.#workloads) {
+      if (image.topics.get(id.topicId) !== undefined) continue
+      this.#workloads.delete(key)
+      reach.topicsDeleted += 1
+    }
     for (const partition of image.partitions) {
       this.#workloadOf(image, partition)
       const { topicId, partitionId, isr, leader } = partition

@@ -2,8 +2,8 @@ import { type ControllerImage, type Partition, topicNamed } from '@quorate/contr
 import type { Decoded, Encodable, KafkaApi } from '@quorate/kafka-protocol/codec'
 import { Violation } from '../checks/violation.ts'
 import type { ApplicationOptions } from '../cluster/application.ts'
+import { type KafkaBroker, partitionOfKey } from '../records/kafka-broker.ts'
 import type { Weather } from '../records/weather.ts'
-import { type KafkaBroker, partitionOfKey } from './kafka-broker.ts'
 
 /** Finds the partition whose leader serves a request. */
 export type Route = (image: ControllerImage) => Partition | undefined

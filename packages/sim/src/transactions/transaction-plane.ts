@@ -6,11 +6,11 @@ import { brokers, type ClusterOfBrokers } from '../brokers/brokers.ts'
 import type { BrokerExtension } from '../brokers/shared.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import { BrokerDisks } from '../records/broker-disks.ts'
+import { KafkaBroker, type KafkaSettings } from '../records/kafka-broker.ts'
 import { Weather } from '../records/weather.ts'
 import { Clients, leaderOf } from './clients.ts'
 import { consume } from './consumer.ts'
 import { TransactionHistory } from './history.ts'
-import { KafkaBroker, type KafkaSettings } from './kafka-broker.ts'
 import { Members, sessionTimeout } from './members.ts'
 import { Session, transactionalIds } from './producer.ts'
 
@@ -65,13 +65,7 @@ class TransactionPlane implements BrokerExtension {
     if (monitor.nowMs < this.#nextStepMs) return
     this.#nextStepMs = monitor.nowMs + (random() * fetchTimeoutMs) / 2
     this.#noteElections(image)
-    clients.brokers = this.#disks
-      .running()
-      .map(
-        ({ host, broker, store }) =>
-          clients.brokers.find((known) => known.broker === broker) ??
-          new KafkaBroker(host, broker, store, this.#settings, random),
-      )
+    clients.brokers = KafkaBroker.ofAll(this.#disks.running(), clients.brokers, this.#settings, random)
     clients.weather.tick(clients.brokers.map(({ host }) => host.node.id))
     this.#disks.createTopics(image, { 'delete.retention.ms': String(Math.ceil(2 * fetchTimeoutMs)) })
   }

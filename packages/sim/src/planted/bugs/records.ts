@@ -35,6 +35,22 @@ export const recordBugs: readonly PlantedBug[] = [
     find: "upTo === 'log-end'",
     replace: 'true',
   }),
+  {
+    ...bug('forgets a due partition for which a response had no room', {
+      file: 'fetch-sessions/fetch-session.ts',
+      find: 'partition.hasChanged || partition.fetchOffset < limit',
+      replace: 'partition.hasChanged',
+    }),
+    package: 'kafka',
+  },
+  {
+    ...bug('forgets a partition of a session once it is up to date', {
+      file: 'fetch-sessions/session-feed.ts',
+      find: 'partition.follow(find(position))',
+      replace: '',
+    }),
+    package: 'kafka',
+  },
   bug('commits below min.insync.replicas', {
     file: leaderState,
     find: 'if (isUnderMinIsr) return proposal',

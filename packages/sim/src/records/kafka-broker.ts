@@ -7,15 +7,17 @@ import type { Store } from '@quorate/store'
 import { partitionOfKey } from '../../../kafka/src/coordinator/shards.ts'
 import { handlers } from '../../../kafka/src/handlers/all-handlers.ts'
 import type { Call, Services } from '../../../kafka/src/handlers/handler.ts'
+import { ConnectionState } from '../../../kafka/src/listener/connection-state.ts'
 import { ClientAccess } from '../../../kafka/src/security/access.ts'
 import { startServices } from '../../../kafka/src/services.ts'
 import { type KafkaSettings, kafkaSettings } from '../../../kafka/src/settings.ts'
 import { Traffic } from '../../../kafka/src/traffic.ts'
 import type { Host } from '../cluster/application.ts'
 
-export { type KafkaSettings, partitionOfKey }
+export { ConnectionState, type KafkaSettings, partitionOfKey }
 
-const client = { clientId: 'simulated', principal: 'User:ANONYMOUS', remoteAddress: 'client' }
+export const clientId = 'simulated'
+const client = { clientId, principal: 'User:ANONYMOUS', remoteAddress: 'client' }
 
 /** The coordinators and request handlers of one broker process, without a listener. */
 export class KafkaBroker {
@@ -42,11 +44,26 @@ export class KafkaBroker {
     })
   }
 
+  /** One for each running broker, which is that of `known` if it has one. */
+  static ofAll(
+    running: readonly Pick<KafkaBroker, 'broker' | 'host' | 'store'>[],
+    known: readonly KafkaBroker[],
+    settings: KafkaSettings,
+    random: Random,
+  ): KafkaBroker[] {
+    return running.map(
+      ({ host, broker, store }) =>
+        known.find((each) => each.broker === broker) ??
+        new KafkaBroker(host, broker, store, settings, random),
+    )
+  }
+
   /** Both bodies pass through the codec. A broker that does not serve closes the connection, so there is no response. */
   async handle<Api extends KafkaApi>(
     api: Api,
     version: number,
     body: Encodable<Api['request']>,
+    connection = new ConnectionState(),
   ): Promise<Decoded<Api['response']> | undefined> {
     if (!this.broker.serving) return undefined
     const dialect = dialectOf(api, version)
@@ -62,6 +79,7 @@ export class KafkaBroker {
     const call: Call = {
       ...client,
       version,
+      connection,
       listener: 'CLIENT',
       access: new ClientAccess(undefined, { ...client, api: api.name }),
       memory: memory as unknown as Call['memory'],
