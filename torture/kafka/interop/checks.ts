@@ -13,6 +13,9 @@ export interface Target {
   readonly directory: string
 }
 
+/** The interpreter that has kafka-python. */
+export const python = process.env['PYTHON'] ?? '/usr/bin/python3'
+
 const numbers = (from: number, to: number): number[] =>
   Array.from({ length: to - from }, (_, at) => from + at)
 
@@ -37,7 +40,6 @@ export async function jsonFile({ directory }: Target, name: string, value: objec
 /** The checks by name. They are independent of each other, and throw if one fails. */
 export const checks: Readonly<Record<string, (target: Target) => Promise<void>>> = {
   async python({ bootstrap }) {
-    const python = process.env['PYTHON'] ?? '/usr/bin/python3'
     const output = await outputOf([python, join(import.meta.dirname, 'python-client.py'), bootstrap])
     assert.equal(output, `${numbers(0, 100).join(' ')}\n${numbers(100, 110).join(' ')}\n`)
   },

@@ -5,15 +5,22 @@ import { requireKafkaJars } from '../java.ts'
 import { applications } from './applications.ts'
 import { checks as tools } from './checks.ts'
 import { coordinatorChecks } from './coordinators.ts'
+import { rollingRestart } from './rolling-restart.ts'
 import { runRoutine } from './routine.ts'
 import { streamsChecks } from './streams.ts'
 
-const checks = { ...tools, ...coordinatorChecks, ...streamsChecks, ...applications }
+const checks: typeof tools = {
+  ...tools,
+  ...coordinatorChecks,
+  ...streamsChecks,
+  ...applications,
+  'rolling-restart': rollingRestart,
+}
 
 export const interopChecks = defineCampaign({
   name: 'interop',
-  help: `Runs python3-kafka, the Java client, Apache Kafka's tools, Streams, Connect and MirrorMaker 2 against four nodes.
-Needs JDK 17, Maven, and python3-kafka for /usr/bin/python3 or for the interpreter in PYTHON. With --suites, it runs the
+  help: `Runs python3-kafka, the Java client, franz-go, Apache Kafka's tools, Streams, Connect and MirrorMaker 2 against four nodes.
+Needs JDK 17, Maven, Go, and python3-kafka for /usr/bin/python3 or for the interpreter in PYTHON. With --suites, it runs the
 clients' own tests instead.`,
   flags: {},
   operands: [...Object.keys(checks), 'routine'],

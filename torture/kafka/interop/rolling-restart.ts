@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict'
+import { closeSync, openSync } from 'node:fs'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { eventually, launch, outputOf, terminate } from '@quorate/testkit'
+import { withAdmin } from '../cluster.ts'
+import { compileJava } from '../java.ts'
+import { python, type Target } from './checks.ts'
+import { patience } from './programs.ts'
+
+const topic = 'rolling'
+const partitions = 12
+const sources = join(import.meta.dirname, 'rolling-restart')
+
+/** The clients that use fetch sessions read transactions with `read_committed`, while each node restarts in turn. */
+export async function rollingRestart(target: Target): Promise<void> {
+  const { cluster, directory } = target
+  const java = [...compileJava(directory, [join(sources, 'Rolling.java')]), 'Rolling']
+  const commands = { java: [...java, 'read'], ...(await otherReaders(directory)) }
+  const topics = [{ topic, numPartitions: partitions, replicationFactor: 3 }]
+  await withAdmin(cluster.brokers, (admin) => admin.createTopics({ topics, waitForLeaders: false }))
+  const writer = start(target, 'writer', [...java, 'write'])
+  const readers = Object.entries(commands).map(([name, command]) => start(target, name, command))
+  const untilRead = async (count: number): Promise<void> => {
+    for (const { name, values, child } of [writer, ...readers]) {
+      await eventually(
+        `${name} has ${count} records`,
+        () => values.length >= count || child.exitCode !== null,
+        patience,
+      )
+      assert.ok(values.length >= count, `${name} has ended; see rolling-${name}.log`)
+    }
+  }
+  try {
+    await untilRead(2 * partitions)
+    for (const id of cluster.ids) {
+      await terminate(cluster.process(id), 'SIGTERM')
+      cluster.start([id])
+      await cluster.settled()
+      await untilRead(writer.values.length + 2 * partitions)
+    }
+    writer.child.stdin!.end('\n')
+    await eventually('the writer ends', () => writer.child.stdout!.readableEnded, patience)
+    await untilRead(writer.values.length)
+    for (const { name, values } of readers)
+      assert.deepEqual({ [name]: byPartition(values) }, { [name]: byPartition(writer.values) })
+  } finally {
+    await Promise.all([writer, ...readers].map(({ child }) => terminate(child)))
+  }
+}
+
+async function otherReaders(directory: string): Promise<Record<string, readonly string[]>> {
+  const franzGo = join(directory, 'franz-go')
+  await outputOf(['go', 'build', '-o', franzGo, '.'], '', { cwd: join(sources, 'go') })
+  const configs = await outputOf([python, '-c', 'import kafka; print(*kafka.KafkaConsumer.DEFAULT_CONFIG)'])
+  if (configs.includes('isolation_level'))
+    return { 'franz-go': [franzGo], python: [python, join(sources, 'reader.py')] }
+  process.stderr.write(
+    'rolling-restart: skipping kafka-python, which is too old for read_committed; set PYTHON\n',
+  )
+  return { 'franz-go': [franzGo] }
+}
+
+function start({ bootstrap, directory }: Target, name: string, command: readonly string[]) {
+  const log = openSync(join(directory, `rolling-${name}.log`), 'a')
+  const child = launch([...command, bootstrap, topic, String(partitions)], { stdio: ['pipe', 'pipe', log] })
+  closeSync(log)
+  const values: number[] = []
+  createInterface(child.stdout!).on('line', (line) => values.push(Number(line)))
+  return { name, child, values }
+}
+
+function byPartition(values: readonly number[]): Map<number, number[]> {
+  return Map.groupBy(values, (value) => value % partitions)
+}
