@@ -43,7 +43,7 @@ export class SessionConsumer {
 
   /** The partitions for which it relies on a session. */
   get assigned(): PartitionWorkload[] {
-    return [...this.#links.values()].flatMap(({ assigned }) => [...assigned])
+    return [...this.#links.values()].flatMap(({ assigned }) => Array.from(assigned))
   }
 
   step(brokers: readonly KafkaBroker[], partitions: Iterable<PartitionWorkload>, isCalm: boolean): void {
@@ -140,10 +140,10 @@ export class SessionConsumer {
           rule,
           () => `a response lists a forgotten partition of ${topic || topicId}`,
         )
-        if (result.errorCode === 0) this.#consume(partition!, splitBatches(result.records!))
-        else link.assigned.delete(partition!)
+        if (result.errorCode === 0) this.#consume(partition, splitBatches(result.records!))
+        else link.assigned.delete(partition)
         if (kafkaCodeName(result.errorCode) === 'OFFSET_OUT_OF_RANGE')
-          this.#advance(partition!, broker.broker.replicas!.status(partition!.id)?.logStartOffset ?? 0)
+          this.#advance(partition, broker.broker.replicas!.status(partition.id)?.logStartOffset ?? 0)
       }
     link.throttledUntilMs = monitor.nowMs + throttleTimeMs
     link.sessionId = sessionId
