@@ -55,7 +55,15 @@ if (values.log !== undefined && name !== 'orderings') fail('--log takes "all", o
 const [part, secondPart] = (['transactions', 'growth'] as const).filter((option) => values[option])
 if (part !== undefined && (name !== 'kafka' || values.plot || secondPart !== undefined))
   fail(`--${part} selects rows of the benchmark "kafka", and cannot be used with --plot or another selection`)
-const withRelease = ['event-store', 'instructions', 'kafka', 'partitions', 'quorum', 'store-tables']
+const withRelease = [
+  'event-store',
+  'instructions',
+  'kafka',
+  'partitions',
+  'quorum',
+  'store-tables',
+  'wide-consumer',
+]
 if (values.release !== undefined && !withRelease.includes(name))
   fail(`--release is an option of: ${withRelease.join(', ')}`)
 if (values.release !== undefined && name === 'kafka' && (values.plot || part !== undefined))
