@@ -22,6 +22,7 @@ import {
   fetchRequestCodecV1,
   fetchRequestCodecV3,
   fetchRequestCodecV4,
+  fetchRequestCodecV5,
   prefixedResponseCodec,
 } from './fetch-v1-codecs.ts'
 import { refusals } from './refusals.ts'
@@ -110,7 +111,7 @@ export const endQuorumEpochApi = defineApi<EndQuorumEpochRequest, EndQuorumEpoch
   ],
 })
 
-/** Requests a read index. Kafka has no such API, so the key is ours. */
+/** Requests a read index. Kafka has no such API, so the key is ours. Version 1 adds the voter that asks. */
 export const readIndexApi = defineApi<ReadIndexRequest, ReadIndexResponse>({
   key: 1_020,
   name: 'ReadIndex',
@@ -120,13 +121,21 @@ export const readIndexApi = defineApi<ReadIndexRequest, ReadIndexResponse>({
       request: z.object({ type: z.literal('read-index'), ...sender }),
       response: z.object({ type: z.literal('read-index'), ...answer, offset }),
     },
+    {
+      request: z.object({
+        type: z.literal('read-index'),
+        ...sender,
+        voter: z.object({ id: voterId, incarnation: z.int().positive() }).exactOptional(),
+      }),
+      response: z.object({ type: z.literal('read-index'), ...answer, offset }),
+    },
   ],
 })
 
 const snapshotId = z.object({ endOffset: offset, epoch })
 const byteCount = z.int().nonnegative()
 
-/** Batches for a follower or an observer; Kafka's key. Version 2 adds the leader's latest snapshot, version 3 the sender's applied offset and fitness, and version 4 sizes and parts of batches. */
+/** Batches for a follower or an observer; Kafka's key. Version 2 adds the leader's latest snapshot, version 3 the sender's applied offset and fitness, version 4 sizes and parts of batches, and version 5 streams. */
 export const fetchApi = defineApi<FetchRequest, FetchResponse>({
   key: 1,
   name: 'Fetch',
@@ -136,6 +145,7 @@ export const fetchApi = defineApi<FetchRequest, FetchResponse>({
     { request: fetchRequestCodecV1, response: prefixedResponseCodec(2) },
     { request: fetchRequestCodecV3, response: prefixedResponseCodec(2) },
     { request: fetchRequestCodecV4, response: prefixedResponseCodec(4) },
+    { request: fetchRequestCodecV5, response: prefixedResponseCodec(5) },
   ],
 })
 

@@ -67,6 +67,8 @@ export function rpcTransport(options: RpcTransportOptions): RpcRaftTransport {
 class Rpc implements RpcRaftTransport {
   readonly maxFrameBytes: number | undefined
   readonly carriesBatchParts = true
+  readonly carriesReadVoter = true
+  readonly carriesFetchStreams = true
   readonly handlers: readonly HandledApi[]
   readonly #options: RpcTransportOptions
   readonly #clients = new Map<NodeId, { readonly address: Address; readonly client: RpcClient }>()

@@ -4,7 +4,7 @@ import { anonymous, type Peer, type Principal, type RpcContext, RpcError } from 
 /** The claimed sender of a request. */
 interface Sender {
   readonly nodeId: NodeId
-  /** Leaders do not name their disk. */
+  /** Leaders and readers do not name their disk. */
   readonly directoryId: string | undefined
 }
 
@@ -56,6 +56,6 @@ function senderOf(request: RaftRequest): Sender | undefined {
         ? undefined
         : { nodeId: request.replicaId, directoryId: request.replicaDirectoryId }
     case 'read-index':
-      return undefined
+      return request.voter && { nodeId: request.voter.id, directoryId: undefined }
   }
 }

@@ -19,6 +19,7 @@ const requests: Readonly<Record<string, RaftRequest>> = {
   BeginQuorumEpoch: { type: 'begin-quorum-epoch', ...sender, leaderId: 2, voterId: 1 },
   EndQuorumEpoch: { type: 'end-quorum-epoch', ...sender, leaderId: 2, preferredSuccessors: [] },
   Fetch: { type: 'fetch', ...sender, ...replica, replicaId: 2, maxWaitMs: 0, readRound: 0 },
+  ReadIndex: { type: 'read-index', ...sender, voter: { id: 2, incarnation: 7 } },
   FetchSnapshot: {
     type: 'fetch-snapshot',
     ...sender,

@@ -1,7 +1,12 @@
 import type { FetchRequest, FetchResponse } from '@quorate/raft'
 import type { BodyCodec } from '@quorate/transport'
 import t from 'tap'
-import { fetchRequestCodecV3, fetchRequestCodecV4, prefixedResponseCodec } from '../src/fetch-v1-codecs.ts'
+import {
+  fetchRequestCodecV3,
+  fetchRequestCodecV4,
+  fetchRequestCodecV5,
+  prefixedResponseCodec,
+} from '../src/fetch-v1-codecs.ts'
 
 const plain: FetchRequest = {
   type: 'fetch',
@@ -57,4 +62,27 @@ t.test('a position or a time of 0 differs from none, and earlier versions carry 
 t.test('a large part has the same bytes when it is sent in pieces', async (t) => {
   const response = withPart(new Uint8Array(20_000).fill(7))
   t.equal(hex(Buffer.concat(responseCodec.pieces!(response)!)), hex(encode(responseCodec, response)))
+})
+
+t.test('version 5 keeps its bytes in a stream', async (t) => {
+  const request =
+    '8f5d8148000000000000000700000000000000000c0000400000000005000000000000000600000003000000020000000000000009000000030000000000000008407f400000000000000000000000000100000000000000000001000100006364'
+  const response =
+    '3bcc2819800000650000000000000000000000003fc0000000000005000186a0000000000000000600000000000000090000000000000003000000000000000000000009000000000000000000000000000000000000000000000000000000000000000000b26be892510100020000000000000002000000000000000900000000000003e80000000300000003010203'
+  const codec = prefixedResponseCodec(5)
+  const part = { ...withPart(Uint8Array.of(1, 2, 3)), stream: 6, streamOffset: 9 }
+  t.equal(hex(encode(fetchRequestCodecV5, { ...sized, stream: 6 })), request)
+  t.equal(hex(encode(codec, part)), response)
+  t.strictSame(fetchRequestCodecV5.read(bytesOf(request)), { ...sized, stream: 6 })
+  t.same(codec.read(bytesOf(response)), part)
+  const large = { ...part, ...withPart(new Uint8Array(20_000).fill(7)) }
+  t.equal(hex(Buffer.concat(codec.pieces!(large)!)), hex(encode(codec, large)))
+})
+
+t.test('outside a stream, version 5 has the bytes of version 4, which drops the stream', async (t) => {
+  t.same(encode(fetchRequestCodecV5, sized), encode(fetchRequestCodecV4, { ...sized, stream: 6 }))
+  t.same(
+    encode(prefixedResponseCodec(5), empty),
+    encode(responseCodec, { ...empty, stream: 6, streamOffset: 9 }),
+  )
 })

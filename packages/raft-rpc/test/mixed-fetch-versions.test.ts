@@ -51,7 +51,9 @@ async function start(t: Test, id: number, address: string, version: number) {
 for (const [leaderVersion, followerVersion] of [
   [3, 4],
   [4, 3],
-  [4, 4],
+  [4, 5],
+  [5, 4],
+  [5, 5],
 ] as const) {
   t.test(
     `a leader with Fetch ${leaderVersion} sends the largest proposal to a follower with Fetch ${followerVersion}`,

@@ -13,6 +13,8 @@
  * 6. Send `tick` no later than `deadlineMs`, which changes with every step. `now` must never decrease.
  * 7. While `hasUntoldCommits` is true, send `settled` once the effects are performed and nothing is left to propose.
  * 8. Send `propose`, `read`, `transfer` and `change-voters` only while the core's `role` is leader.
+ * 9. With `pipelinesFetches`, send `batches-sent` after answering a `reply-batches` whose response has a `stream`. The core then serves
+ *    the streams of other voters. It still sends one fetch at a time.
  *
  * Breaking a rule violates Raft's guarantees or throws an `InvariantError`, after which the core must not be used again.
  *

@@ -100,6 +100,8 @@ export interface FetchRequest extends Envelope {
   readonly maxBytes?: number
   /** The sender accepts a {@link BatchPart}, and has this many bytes of the payload at `fetchOffset`. Absent before Fetch version 4. */
   readonly batchPosition?: number
+  /** Fetches with the same number may overlap, and each response continues the one before. A process numbers its streams in ascending order. Absent before Fetch version 5. */
+  readonly stream?: number
   /** An application message: see `Attachments`. */
   readonly attachment?: Uint8Array
 }
@@ -107,6 +109,8 @@ export interface FetchRequest extends Envelope {
 /** Requests the offset at which a linearizable read may proceed (Raft §6.4). Any node may send it. */
 export interface ReadIndexRequest extends Envelope {
   readonly type: 'read-index'
+  /** The sending process, if it is one of at most three voters. It was in `epoch` after its reads began. Absent before ReadIndex version 1. */
+  readonly voter?: { readonly id: NodeId; readonly incarnation: number }
 }
 
 /**
@@ -211,6 +215,10 @@ export interface FetchResponse extends ResponseEnvelope {
   readonly batchPart?: BatchPart
   /** Milliseconds between the arrival of the request and this response, if the request has `maxBytes`. */
   readonly heldMs?: number
+  /** The request's `stream`, if the leader keeps its position. The batches may then begin after the fetch offset. */
+  readonly stream?: number
+  /** With `stream`: where the responses before this one end. Without it, a lost last response would go unnoticed. */
+  readonly streamOffset?: Offset
   /** The response to the request's attachment. */
   readonly attachment?: Uint8Array
 }

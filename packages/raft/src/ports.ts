@@ -49,6 +49,18 @@ export interface RaftTransport {
    * @default false
    */
   readonly carriesBatchParts?: boolean | undefined
+  /**
+   * Whether it carries `ReadIndexRequest.voter` and `FetchRequest.incarnation`. A read on a follower of at most three voters then takes
+   * one round trip instead of two. A transport that authenticates its peers must check `voter.id` as it checks a fetch's `replicaId`.
+   * @default false
+   */
+  readonly carriesReadVoter?: boolean | undefined
+  /**
+   * Whether it carries a fetch's `stream`, `incarnation` and `maxBytes`, and a response's `stream`, `streamOffset` and `heldMs`, and
+   * does not make a request wait behind eight held fetches. `pipelinesFetches` needs it.
+   * @default false
+   */
+  readonly carriesFetchStreams?: boolean | undefined
   /** Sends `request` to `to` and resolves with the response. @throws DeliveryError, and nothing else */
   request(to: NodeId, request: RaftRequest, options: { readonly timeoutMs: number }): Promise<RaftResponse>
   /** Serves incoming requests with `handler` until the returned function is called. */

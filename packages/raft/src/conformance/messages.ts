@@ -1,9 +1,11 @@
 import type { Batch } from '@quorate/base'
-import type { RaftRequest, RaftResponse } from '../messages.ts'
+import type { FetchRequest, RaftRequest, RaftResponse } from '../messages.ts'
 
 /** A request and its response, with every optional field set. */
 export interface MessagePair {
   readonly name: string
+  /** Only a transport that states this flag must carry the pair. */
+  readonly flag?: 'carriesBatchParts' | 'carriesFetchStreams' | 'carriesReadVoter'
   readonly request: RaftRequest
   readonly response: RaftResponse
 }
@@ -104,5 +106,41 @@ export const messagePairs: readonly MessagePair[] = [
       batches: [],
       attachment: Uint8Array.of(254),
     },
+  },
+]
+
+const fetch = messagePairs.find(({ request }) => request.type === 'fetch')!.request as FetchRequest
+const fetched = { type: 'fetch', epoch: 7, highWatermark: 12, batches: [] } as const
+const incarnation = 2 ** 48
+
+/** The messages with fields that a transport gets only if it states a flag. */
+export const flaggedPairs: readonly MessagePair[] = [
+  {
+    name: 'a fetch of a part of a batch',
+    flag: 'carriesBatchParts',
+    request: { ...fetch, maxBytes: 1_000, batchPosition: 3_000 },
+    response: {
+      ...fetched,
+      heldMs: 2.5,
+      batchPart: { batch: batches[2]!, position: 3_000, totalBytes: 9_000 },
+    },
+  },
+  {
+    name: 'a fetch in a stream',
+    flag: 'carriesFetchStreams',
+    request: { ...fetch, incarnation, maxBytes: 1_000, stream: 2 ** 40 },
+    response: { ...fetched, heldMs: 2.5, batches, stream: 2 ** 40, streamOffset: 10 },
+  },
+  {
+    name: 'a read index request of a voter',
+    flag: 'carriesReadVoter',
+    request: { type: 'read-index', ...sender, voter: { id: 1, incarnation } },
+    response: { type: 'read-index', epoch: 7, leaderId: 2, offset: 12 },
+  },
+  {
+    name: 'a fetch that names its process',
+    flag: 'carriesReadVoter',
+    request: { ...fetch, incarnation },
+    response: fetched,
   },
 ]

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { NodeId, RaftRequest, RaftResponse } from '../messages.ts'
 import { DeliveryError, type DeliveryFailure, type RaftTransport } from '../ports.ts'
-import { batches, messagePairs } from './messages.ts'
+import { flaggedPairs, messagePairs } from './messages.ts'
 
 /** The transports of two connected nodes. */
 export interface RaftTransportUnderTest {
@@ -62,9 +62,10 @@ async function fails(promise: Promise<unknown>, ...reasons: readonly DeliveryFai
 }
 
 const scenarios: readonly Scenario[] = [
-  ...messagePairs.map(({ name, request, response }): Scenario => ({
-    name: `${name} and its response arrive unchanged`,
-    async run({ ask, second }) {
+  ...[...messagePairs, ...flaggedPairs].map(({ name, flag, request, response }): Scenario => ({
+    name: `${name} and its response arrive unchanged${flag === undefined ? '' : `, if the transport states ${flag}`}`,
+    async run({ ask, first, second }) {
+      if (flag !== undefined && first[flag] !== true) return
       let received: RaftRequest | undefined
       second.serve(async (asked) => {
         received = asked
@@ -74,30 +75,6 @@ const scenarios: readonly Scenario[] = [
       assert.deepEqual(plain(received), plain(request))
     },
   })),
-  {
-    name: 'a part of a batch arrives unchanged, if the transport states that it carries parts',
-    async run({ ask, first, second }) {
-      if (first.carriesBatchParts !== true) return
-      const fetch = messagePairs.find(({ request }) => request.type === 'fetch')!.request
-      const request = { ...fetch, maxBytes: 1_000, batchPosition: 3_000 }
-      const batchPart = { batch: batches[2]!, position: 3_000, totalBytes: 9_000 }
-      const response = {
-        type: 'fetch',
-        epoch: 7,
-        highWatermark: 12,
-        batches: [],
-        batchPart,
-        heldMs: 2.5,
-      } as const
-      let received: RaftRequest | undefined
-      second.serve(async (asked) => {
-        received = asked
-        return response
-      })
-      assert.deepEqual(plain(await ask(request)), plain(response))
-      assert.deepEqual(plain(received), plain(request))
-    },
-  },
   {
     name: 'both nodes send and serve requests',
     async run({ ask, first, second, settle = (promise) => promise }) {

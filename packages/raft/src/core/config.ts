@@ -13,6 +13,8 @@ export interface CoreConfig {
   readonly hasSnapshots?: boolean | undefined
   /** Whether a node that starts behind the leader's latest snapshot loads it, instead of applying the log before it. @default false */
   readonly skipsRetainedLog?: boolean | undefined
+  /** Whether a leader serves streams of fetches. The driver must then send `batches-sent`. @default false */
+  readonly pipelinesFetches?: boolean | undefined
   /** Whether the directory was formatted to join an existing quorum. */
   readonly isJoiner: boolean
   /** The voters until the log names some. Empty on a node that joins an existing quorum. */

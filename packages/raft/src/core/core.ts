@@ -7,6 +7,7 @@ import { tellCommits } from './leader/fetches.ts'
 import { progressOf } from './leader/contact.ts'
 import { onWritten, propose } from './leader/leader.ts'
 import { onRead } from './leader/reads.ts'
+import { onBatchesSent } from './leader/streams.ts'
 import { Replica, type ReplicaStart } from './state/replica.ts'
 import { onRequest } from './requests.ts'
 import { onFailure, onResponse } from './responses.ts'
@@ -69,7 +70,9 @@ export class Core {
   get hasUntoldCommits(): boolean {
     const { role } = this.#machine
     const { highWatermark } = this.#replica
-    return role.name === 'leader' && role.parked.some((fetch) => fetch.highWatermark < highWatermark)
+    if (role.name !== 'leader') return false
+    if (role.streams.size > 0 && role.settledOffset < highWatermark) return true
+    return role.parked.some((fetch) => fetch.highWatermark < highWatermark)
   }
 
   /** The vote this node gave in its epoch. */
@@ -185,6 +188,9 @@ export class Core {
         return
       case 'settled':
         if (role.name === 'leader') tellCommits(this.#replica, role)
+        return
+      case 'batches-sent':
+        if (role.name === 'leader') onBatchesSent(this.#replica, role, event.requestId, event.response)
         return
       case 'checkpoint':
         return this.#replica.checkpoint()

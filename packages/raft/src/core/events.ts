@@ -1,5 +1,5 @@
 import type { Offset, SnapshotId } from '@quorate/base'
-import type { NamedVoter, NodeId, RaftRequest, RaftResponse } from '../messages.ts'
+import type { FetchResponse, NamedVoter, NodeId, RaftRequest, RaftResponse } from '../messages.ts'
 import type { DeliveryFailure } from '../ports.ts'
 import type { WriteId } from './effects.ts'
 import type { NamedQuorum, VoterHistoryStart } from './voters/voter-history.ts'
@@ -29,6 +29,8 @@ export type Event =
    * batch. Sent while `hasUntoldCommits`.
    */
   | { readonly type: 'settled' }
+  /** The driver has answered a `reply-batches` effect whose response has a `stream`. This is what it sent. */
+  | { readonly type: 'batches-sent'; readonly requestId: number; readonly response: FetchResponse }
   /** Write the high watermark now, if no write has carried it yet. Optional: it narrows what a restart forgets. */
   | { readonly type: 'checkpoint' }
   /** The incoming snapshot is stored up to `position`. */

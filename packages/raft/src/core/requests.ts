@@ -13,7 +13,7 @@ import { onLeaderLeaving } from './follower/follower.ts'
 import { isVotePromised } from './follower/vote-promise.ts'
 import { announcement } from './leader/announcements.ts'
 import { onFetch, onFetchSnapshot } from './leader/fetches.ts'
-import { onRead } from './leader/reads.ts'
+import { onReadIndex } from './leader/reads.ts'
 import { checkIdentity } from './leader/voter-identity.ts'
 import { envelopeOfFollower, isOfOtherQuorum } from './quorum-membership.ts'
 import { refuse } from './refusals.ts'
@@ -65,7 +65,7 @@ function handleAsLeader(
   if (request.epoch < replica.epoch) return 'FENCED_LEADER_EPOCH'
   if (request.epoch > replica.epoch) return 'UNKNOWN_LEADER_EPOCH'
   if (role.name !== 'leader') return 'NOT_LEADER'
-  if (request.type === 'read-index') onRead(replica, role, { local: false, requestId })
+  if (request.type === 'read-index') onReadIndex(replica, role, requestId, request)
   else if (request.type === 'fetch-snapshot') onFetchSnapshot(replica, role, requestId, request)
   else {
     const problem = fetchRequestProblem(replica, role, request)

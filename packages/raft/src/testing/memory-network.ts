@@ -16,6 +16,8 @@ export class MemoryNetwork {
   /** The transport of node `id`. */
   transport(id: NodeId): RaftTransport {
     return {
+      carriesReadVoter: true,
+      carriesFetchStreams: true,
       request: (to, request, { timeoutMs }) => this.#send(id, to, request, timeoutMs),
       serve: (handler) => {
         this.#handlers.set(id, handler)

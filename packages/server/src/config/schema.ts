@@ -107,6 +107,7 @@ export const configSchema = z.strictObject({
   electionBackoffMaxMs: milliseconds.default(1000),
   fetchTimeoutMs: milliseconds.default(2000),
   fetchMaxWaitMs: milliseconds.default(500),
+  pipelinesFetches: z.boolean().optional(),
   sessionTimeoutMs: milliseconds.default(9000),
   heartbeatIntervalMs: milliseconds.default(2000),
   initialRegistrationTimeoutMs: milliseconds.default(60_000),

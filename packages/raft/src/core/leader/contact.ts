@@ -22,8 +22,11 @@ export function recordProgress(
   const before = known?.directoryId === request.replicaDirectoryId ? known.lastFetchMs : -Infinity
   const progress = recordContact(replica, role, request, receivedMs)
   if (progress === undefined) return
-  // A node that skips ahead commits nothing until it has the snapshot too.
-  if (!replica.retainsLog || request.highWatermark >= (replica.latestSnapshot?.endOffset ?? 0)) {
+  // A fetch of a stream may have been overtaken by a later one.
+  const isInStream =
+    request.stream !== undefined && request.stream === role.streams.get(request.replicaId)?.id
+  if (isInStream && request.fetchOffset < progress.endOffset) return
+  if (!isSkipping(replica, request)) {
     if (request.fetchOffset >= log.endOffset) progress.lastCaughtUpMs = now
     else if (request.fetchOffset >= progress.leaderEndOffset) progress.lastCaughtUpMs = before
   }
@@ -35,6 +38,11 @@ export function recordProgress(
   if (leaseMs !== undefined)
     progress.leaseEndMs = Math.max(progress.leaseEndMs, leaseEnd(replica, role, readRound, leaseMs))
   progress.leaderEndOffset = log.endOffset
+}
+
+/** A node that skips ahead commits nothing until it has the snapshot too, so it has not caught up. */
+export function isSkipping({ retainsLog, latestSnapshot }: Replica, request: FetchRequest): boolean {
+  return retainsLog && request.highWatermark < (latestSnapshot?.endOffset ?? 0)
 }
 
 /**

@@ -1,10 +1,11 @@
 import { assertInvariant, type SnapshotId } from '@quorate/base'
-import type { FetchRequest, FetchResponse, FetchSnapshotRequest, NodeId } from '../../messages.ts'
+import type { FetchRequest, FetchSnapshotRequest, NodeId } from '../../messages.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Leader, ParkedFetch } from '../state/roles.ts'
 import { recordContact, recordProgress } from './contact.ts'
+import { fetchResponse } from './fetch-response.ts'
 import { advanceHighWatermark } from './high-watermark.ts'
-import { markRound } from './read-lease.ts'
+import { answerStream, holdInStream, streamFor } from './streams.ts'
 
 /**
  * Serves a fetch of this epoch. A snapshot id, a divergence or batches are sent immediately; otherwise the fetch is held until
@@ -30,7 +31,10 @@ export function onFetch(
     return
   }
   recordProgress(replica, role, request, receivedMs)
-  park(replica, role, requestId, request)
+  answerOlderFetches(replica, role, request.replicaId)
+  const stream = replica.config.pipelinesFetches === true ? streamFor(replica, role, request) : undefined
+  if (stream === undefined) park(replica, role, requestId, request)
+  else holdInStream(replica, role, stream, requestId, request)
   advanceHighWatermark(replica, role)
 }
 
@@ -68,14 +72,13 @@ function park(
   requestId: number,
   { replicaId, fetchOffset, highWatermark, readRound, maxWaitMs, attachment }: FetchRequest,
 ): void {
-  answerOlderFetches(replica, role, replicaId)
   const deadlineMs = replica.now + (attachment === undefined ? maxWaitMs : 0)
   role.parked.push({ requestId, replicaId, fetchOffset, highWatermark, readRound, deadlineMs })
   const mayBeDue = fetchOffset < replica.log.endOffset || role.reads.length > 0
   role.parkedMs = mayBeDue ? replica.now : Math.min(role.parkedMs, deadlineMs)
 }
 
-/** A replica has one fetch in flight, so its sender has abandoned any older one that is still parked. */
+/** Outside a stream, a replica has one fetch in flight, so its sender has abandoned any older one that is still parked. */
 function answerOlderFetches(replica: Replica, role: Leader, replicaId: NodeId): void {
   if (replicaId < 0) return
   const stale = role.parked.filter((fetch) => fetch.replicaId === replicaId)
@@ -98,6 +101,7 @@ export function answerParked(replica: Replica, role: Leader): void {
  * follower that was just answered would need another round trip to receive it.
  */
 export function tellCommits(replica: Replica, role: Leader): void {
+  role.settledOffset = replica.highWatermark
   answerWhere(replica, role, (fetch) => fetch.highWatermark < replica.highWatermark)
 }
 
@@ -115,6 +119,9 @@ function answerWhere(replica: Replica, role: Leader, isDue: (fetch: ParkedFetch)
     }
   }
   role.parked = waiting
+  if (role.streams.size === 0) return
+  for (const stream of role.streams.values())
+    role.parkedMs = Math.min(role.parkedMs, answerStream(replica, role, stream))
 }
 
 /** Whether reads are waiting for a round that this voter has not seen. */
@@ -122,13 +129,4 @@ function isAskedToConfirm(replica: Replica, role: Leader, fetch: ParkedFetch): b
   const newest = role.reads.at(-1)
   if (newest === undefined || fetch.readRound >= newest.round) return false
   return replica.voters.some(({ id }) => id === fetch.replicaId)
-}
-
-function fetchResponse(replica: Replica, role: Leader): FetchResponse {
-  const { epoch, highWatermark, config, now, retainsLog, latestSnapshot } = replica
-  if (config.readLease !== undefined) markRound(role, config.readLease, now)
-  role.roundSent = true
-  const [leaderId, readRound] = [config.id, role.round]
-  const response: FetchResponse = { type: 'fetch', epoch, leaderId, highWatermark, readRound, batches: [] }
-  return retainsLog && latestSnapshot ? Object.assign(response, { latestSnapshot }) : response
 }

@@ -57,6 +57,8 @@ export function enterLeader(replica: Replica, grantedBy: readonly NodeId[]): Lea
     epochStart,
     progress: new Map(),
     parked: [],
+    streams: new Map(),
+    settledOffset: 0,
     parkedMs: Infinity,
     reads: [],
     round: 0,
@@ -123,5 +125,6 @@ export function leaveLeader(replica: Replica, role: Leader, leaderId: NodeId | u
   keepEvidence(replica, role)
   failReads(replica, role, leaderId)
   failVoterChange(replica, role)
-  for (const { requestId } of role.parked) refuse(replica, requestId, 'fetch', 'NOT_LEADER', leaderId)
+  const held = [...role.parked, ...[...role.streams.values()].flatMap((stream) => stream.held)]
+  for (const { requestId } of held) refuse(replica, requestId, 'fetch', 'NOT_LEADER', leaderId)
 }

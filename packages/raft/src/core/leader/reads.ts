@@ -1,8 +1,9 @@
-import type { NodeId } from '../../messages.ts'
+import type { NodeId, ReadIndexRequest } from '../../messages.ts'
 import { refuse } from '../refusals.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Leader, PendingRead, Reader } from '../state/roles.ts'
-import { heldByMajority } from '../voters/quorum.ts'
+import { heldByMajority, majority } from '../voters/quorum.ts'
+import { progressOfVoter } from './progress.ts'
 import { hasLease } from './read-lease.ts'
 
 /**
@@ -20,6 +21,28 @@ export function onRead(replica: Replica, role: Leader, reader: Reader): void {
   role.reads.push({ reader, round: role.round })
   // Release the parked fetches, so that followers confirm the round.
   role.parkedMs = replica.now
+}
+
+/**
+ * A voter's request shows that it was in this epoch after its reads began, as this node is now. If the two are a majority, no later
+ * leader was elected before those reads, and they need no round. That says nothing about any other read. See decision 0090.
+ */
+export function onReadIndex(
+  replica: Replica,
+  role: Leader,
+  requestId: number,
+  request: ReadIndexRequest,
+): void {
+  const reader = { local: false, requestId } as const
+  const voter = request.voter && replica.otherVoters().find(({ id }) => id === request.voter?.id)
+  const progress = voter && progressOfVoter(role, voter)
+  const isKnownProcess =
+    progress?.incarnation !== undefined &&
+    progress.incarnation === request.voter?.incarnation &&
+    !progress.isSuperseded
+  const isMajority = isKnownProcess && replica.isVoter && majority(replica.voters) <= 2
+  if (isMajority && replica.highWatermark > role.epochStart) answer(replica, reader)
+  else onRead(replica, role, reader)
 }
 
 /** Completes the reads whose round a majority has confirmed. */

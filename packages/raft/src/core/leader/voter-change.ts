@@ -20,6 +20,7 @@ export function beginVoterChange(replica: Replica, role: Leader, request: VoterC
   // A voter that stopped a moment ago still looks alive. Every voter that runs fetches again when its parked fetch is answered.
   role.change.unconfirmedSinceMs = role.parkedMs = replica.now
   role.parked = role.parked.map((fetch) => ({ ...fetch, deadlineMs: replica.now }))
+  for (const { held } of role.streams.values()) for (const fetch of held) fetch.deadlineMs = replica.now
 }
 
 /** The caller cancelled the change. An appended record stays. */

@@ -35,7 +35,7 @@ export function checkIdentity(
   const voter = findVoter(replica.voters, id, { directoryId, isJoiner: request.isJoiner === true })
   if (voter === undefined || replica.isSelf(voter)) return 'serve'
 
-  const refused = evidence.countIfSuperseded(id, incarnation)
+  const refused = evidence.countIfSuperseded(id, incarnation, request.stream)
   if (refused >= fetchesOfLiveProcess) warnOfDuplicateProcess(replica, id, directoryId)
   if (refused > 0) return refusalFor(request, 'DUPLICATE_PROCESS')
 

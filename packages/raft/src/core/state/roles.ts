@@ -1,6 +1,7 @@
 import type { Epoch, Offset, Vote } from '@quorate/base'
 import type { NamedVoter, NodeId } from '../../messages.ts'
 import type { Disk } from '../voters/quorum.ts'
+import type { FetchStream } from './fetch-stream.ts'
 
 /** A read round, and a time no later than the first response that named it or a later round. */
 interface RoundMark {
@@ -94,6 +95,10 @@ export interface Leader {
   /** Every replica that fetched in this epoch, by id. */
   readonly progress: Map<NodeId, ReplicaProgress>
   parked: ParkedFetch[]
+  /** The overlapping fetches of each voter that sends them. */
+  readonly streams: Map<NodeId, FetchStream>
+  /** The high watermark at the last `settled` event. */
+  settledOffset: Offset
   /** When a parked fetch next times out or has data to receive. */
   parkedMs: number
   /** Reads that wait for their round, the oldest first. */

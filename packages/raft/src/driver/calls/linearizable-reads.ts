@@ -1,4 +1,5 @@
 import { type Offset, Turn } from '@quorate/base'
+import { majority } from '../../core/voters/quorum.ts'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { CoreLoop } from '../core-loop.ts'
@@ -64,9 +65,17 @@ export class LinearizableReads {
   }
 
   async #askLeader(leaderId: number): Promise<Offset> {
-    const { clusterId, requestTimeoutMs } = this.#options
-    const { epoch, quorumId } = this.#loop.core
-    const request = { type: 'read-index', clusterId, epoch, ...(quorumId && { quorumId }) } as const
+    const { id, incarnation, clusterId, requestTimeoutMs, transport } = this.#options
+    const { epoch, quorumId, isVoter, voterHistory } = this.#loop.core
+    const canConfirm = transport.carriesReadVoter === true && isVoter && majority(voterHistory.voters) <= 2
+    const sender = canConfirm && incarnation !== undefined && { voter: { id, incarnation } }
+    const request = {
+      type: 'read-index',
+      clusterId,
+      epoch,
+      ...(quorumId && { quorumId }),
+      ...sender,
+    } as const
     const response = await this.#peers.ask(leaderId, request, requestTimeoutMs).catch((cause: unknown) => {
       const message = `node ${leaderId}, the leader, did not respond`
       throw new RaftError('RAFT_LEADER_UNREACHABLE', message, { leaderId }, { cause })

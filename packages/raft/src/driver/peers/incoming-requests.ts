@@ -145,13 +145,14 @@ export class IncomingRequests {
     if (fitted === undefined) return this.#withhold(requestId, pending, pending.request, decided)
     const response = { ...decided, highWatermark, batches: fitted.batches }
     this.answer(requestId, fitted.batchPart === undefined ? response : { ...response, ...fitted })
+    if (response.stream !== undefined) this.#loop.step({ type: 'batches-sent', requestId, response })
   }
 
   /** The next batch cannot be sent. The fetch is held like one that waits for data, so the follower keeps its leader and does not spin. */
   #withhold(requestId: number, pending: Pending, request: FetchRequest, decided: FetchResponse): void {
     const { clock, transport, fetchMaxWaitMs } = this.#options
     const { replicaId: peer, fetchOffset, maxWaitMs } = request
-    const what = `the batch at offset ${fetchOffset} has ${this.oversizedBatch?.bytes} bytes, and does not fit the transport's maxFrameBytes, ${transport.maxFrameBytes}`
+    const what = `the batch at offset ${decided.streamOffset ?? fetchOffset} has ${this.oversizedBatch?.bytes} bytes, and does not fit the transport's maxFrameBytes, ${transport.maxFrameBytes}`
     const message = `${what}; node ${peer} cannot receive it in parts: upgrade that node, or raise the limit`
     this.#warnings.add({ code: 'BATCH_EXCEEDS_FRAME', peer, message })
     const waitMs = Math.max(0, pending.receivedMs + Math.min(maxWaitMs, fetchMaxWaitMs) - clock.now())

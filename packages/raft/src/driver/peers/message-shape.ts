@@ -37,6 +37,7 @@ function hasValidFields(request: RaftRequest): boolean {
         isCount(request.readRound) &&
         isCount(request.appliedOffset ?? 0) &&
         isCount(request.batchPosition ?? 0) &&
+        isCount(request.stream ?? 0) &&
         isCount((request.maxBytes ?? 1) - 1) &&
         isDuration(request.maxWaitMs) &&
         isDuration(request.leaseMs ?? 0)
@@ -49,8 +50,12 @@ function hasValidFields(request: RaftRequest): boolean {
         isCount(request.maxBytes) &&
         request.maxBytes > 0
       )
+    case 'read-index':
+      return (
+        request.voter === undefined || (isNodeId(request.voter?.id) && isCount(request.voter.incarnation))
+      )
     default:
-      return request.type === 'read-index'
+      return false
   }
 }
 
@@ -66,6 +71,7 @@ export function malformedResponse(response: RaftResponse): string | undefined {
   const isValid =
     isCount(highWatermark) &&
     isCount(readRound) &&
+    isCount(response.streamOffset ?? 0) &&
     (divergingEpoch === undefined || isPosition(divergingEpoch)) &&
     (snapshotId === undefined || isPosition(snapshotId)) &&
     (latestSnapshot === undefined || isPosition(latestSnapshot)) &&

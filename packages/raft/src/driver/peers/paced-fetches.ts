@@ -6,14 +6,13 @@ import type {
   FetchResponse,
   FetchSnapshotRequest,
   FetchSnapshotResponse,
-  RaftRequest,
   RaftResponse,
 } from '../../messages.ts'
 import type { NodeOptions } from '../../options.ts'
 import { DeliveryError } from '../../ports.ts'
 import { BatchAssembly } from './batch-assembly.ts'
 
-type Send = (request: RaftRequest) => Promise<RaftResponse>
+type Send<Request> = (request: Request) => Promise<RaftResponse>
 
 /** The most that a fetch asks for. The leader's `fetchMaxBytes` is usually lower. */
 const maxFetchBytes = 16_777_216
@@ -66,7 +65,7 @@ export class PacedFetches {
    */
   fetch(
     request: FetchRequest,
-    send: Send,
+    send: Send<FetchRequest>,
     check: (joined: RaftResponse) => RaftResponse,
   ): Promise<RaftResponse> {
     const { clock, transport } = this.#options
@@ -83,7 +82,7 @@ export class PacedFetches {
   }
 
   /** Requests a chunk that is no larger than `request` says. */
-  fetchChunk(request: FetchSnapshotRequest, send: Send): Promise<RaftResponse> {
+  fetchChunk(request: FetchSnapshotRequest, send: Send<FetchSnapshotRequest>): Promise<RaftResponse> {
     const sentMs = this.#options.clock.now()
     this.#catchUpBytes ??= 0
     return send({ ...request, maxBytes: Math.min(request.maxBytes, this.#sizeAt(sentMs)) }).then(

@@ -1,11 +1,12 @@
 import type { Effect } from '../../core/effects.ts'
-import type { NodeId, RaftRequest, RaftResponse, Voter } from '../../messages.ts'
+import type { FetchRequest, NodeId, RaftRequest, RaftResponse, Voter } from '../../messages.ts'
 import type { NodeOptions } from '../../options.ts'
 import { DeliveryError, type RaftRequestHandler } from '../../ports.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import { FetchAttachments } from './fetch-attachments.ts'
 import { malformedResponse } from './message-shape.ts'
 import { PacedFetches } from './paced-fetches.ts'
+import { PipelinedFetches } from './pipelined-fetches.ts'
 import type { WarningLog } from '../warning-log.ts'
 import type { QuorumLog } from './quorum-log.ts'
 
@@ -13,6 +14,7 @@ import type { QuorumLog } from './quorum-log.ts'
 export class Peers {
   readonly attachments: FetchAttachments
   readonly fetches: PacedFetches
+  readonly #pipeline: PipelinedFetches | undefined
   readonly #options: NodeOptions
   readonly #loop: CoreLoop
   readonly #quorumLog: QuorumLog
@@ -25,6 +27,7 @@ export class Peers {
     this.#options = options
     this.attachments = new FetchAttachments(options)
     this.fetches = new PacedFetches(options, loop.core)
+    this.#pipeline = options.pipelinesFetches === true ? new PipelinedFetches(options.clock, loop) : undefined
     this.#loop = loop
     this.#quorumLog = quorumLog
     for (const voter of options.voters) this.meet(voter)
@@ -96,7 +99,9 @@ export class Peers {
     if (request.type === 'fetch-snapshot') return this.fetches.fetchChunk(request, send)
     if (request.type !== 'fetch') return send(request)
     const check = (joined: RaftResponse): RaftResponse => this.#wellFormed(to, joined)
-    return this.attachments.fetch(to, request, (sent) => this.fetches.fetch(sent, send, check))
+    const pipeline = this.#pipeline
+    const sendFetch = pipeline === undefined ? send : (sized: FetchRequest) => pipeline.fetch(to, sized, send)
+    return this.attachments.fetch(to, request, (sent) => this.fetches.fetch(sent, sendFetch, check))
   }
 
   #wellFormed(peer: NodeId, response: RaftResponse): RaftResponse {

@@ -33,6 +33,12 @@ export function describeRequest(request: RaftRequest): Columns {
     case 'vote':
       return { epoch, offset: request.endOffset, detail: request.preVote ? 'pre-vote' : 'vote' }
     case 'fetch':
+      if (request.stream !== undefined)
+        return {
+          epoch,
+          offset: request.fetchOffset,
+          detail: `fetch in stream ${request.stream}, round ${request.readRound}`,
+        }
       return { epoch, offset: request.fetchOffset, detail: `fetch, after epoch ${request.lastFetchedEpoch}` }
     case 'end-quorum-epoch':
       return { epoch, detail: `end-quorum-epoch, then ${request.preferredSuccessors.join(', ')}` }
@@ -55,7 +61,9 @@ export function describeAnswer(response: RaftResponse): Columns {
     return { epoch, offset, detail: `parts at ${divergingEpoch.endOffset} of epoch ${divergingEpoch.epoch}` }
   }
   const records = batches.reduce((sum, { count }) => sum + count, 0)
-  return { epoch, offset, detail: records === 0 ? 'nothing new' : counted(records) }
+  const place =
+    response.stream === undefined ? '' : `, in stream ${response.stream} at ${response.streamOffset}`
+  return { epoch, offset, detail: `${records === 0 ? 'nothing new' : counted(records)}${place}` }
 }
 
 /** Offset: where what is written begins, or where the log is cut. `before` is the hard state that was written before. */

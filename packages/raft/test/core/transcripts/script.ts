@@ -16,6 +16,7 @@ const verbs: Readonly<Record<string, (call: Call) => void>> = {
   wait: ({ words, cluster }) => cluster.wait(number(words[0])),
   tick: ({ words, cluster }) => cluster.step(number(words[0]), { type: 'tick' }),
   deliver: ({ words, cluster }) => void cluster.deliver(...link(words[0])),
+  reverse: ({ words, cluster }) => cluster.reverse(...link(words[0])),
   lose: ({ words, cluster }) => cluster.fail('timeout', ...link(words[0])),
   refuse: ({ words, cluster }) => cluster.fail('refused', ...link(words[0])),
   write: ({ words, cluster }) => void cluster.finishWrites(number(words[0])),
@@ -74,6 +75,7 @@ function makeCluster([voters, ...options]: readonly string[], isNew: boolean): S
     const value = number(options[at + 1])
     if (options[at] === 'observer') observers.push(value)
     else if (options[at] === 'lease') config.readLease = { durationMs: value, maxClockDriftRatio: 0 }
+    else if (options[at] === 'pipelined') config.pipelinesFetches = value === 1
     else throw new Error(`a cluster has no ${options[at]}`)
   }
   return new ScriptedCluster(ids, observers, config, isNew)

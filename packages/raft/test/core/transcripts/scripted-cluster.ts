@@ -8,6 +8,7 @@ import type { RaftRequest, RaftResponse } from '../../../src/messages.ts'
 import type { DeliveryFailure } from '../../../src/ports.ts'
 import { CoreHarness } from '../harness.ts'
 import { describeAnswer, describeRequest, describeWrite, type Line } from './lines.ts'
+import { ScriptedWindows } from './scripted-windows.ts'
 
 /** What travels: a question, an answer, or word that there will be none. */
 interface Message {
@@ -30,6 +31,7 @@ interface ScriptedNode {
   incarnation: number
   directoryId: string
   node: CoreHarness | undefined
+  windows?: ScriptedWindows
   disk: { readonly batches: readonly Batch[]; readonly hardState: HardState }
   /** The log and the hard state with what is not durable yet. */
   batches: readonly Batch[]
@@ -101,6 +103,7 @@ export class ScriptedCluster {
       lastWritten: 0,
       seen: '',
     })
+    if (this.#config.pipelinesFetches === true) scripted.windows = new ScriptedWindows()
     scripted.node = new CoreHarness({
       config: { id, directoryId: scripted.directoryId, contacts: this.#voters, ...this.#config },
       voters: this.#voters,
@@ -158,7 +161,8 @@ export class ScriptedCluster {
     const scripted = this.#node(id)
     if (scripted.node === undefined) throw new Error(`node ${id} is not running`)
     scripted.node.nowMs = this.#nowMs
-    this.#perform(scripted, scripted.node.step(event))
+    const { node, windows } = scripted
+    this.#perform(scripted, windows === undefined ? node.step(event) : windows.step(node, event))
   }
 
   /** The disk of `id` finishes what it was given. */
@@ -193,6 +197,11 @@ export class ScriptedCluster {
   /** The messages under way from `from` to `to` come to nothing, for this reason. */
   fail(reason: DeliveryFailure, from: number, to: number): void {
     for (const message of this.#take(from, to)) this.#lose(message, reason)
+  }
+
+  reverse(from: number, to: number): void {
+    const reversed = this.#take(from, to).toReversed()
+    this.#messages.push(...reversed)
   }
 
   /** From now on nothing gets to these nodes or away from them. */
@@ -314,7 +323,11 @@ export class ScriptedCluster {
         return this.#answer(scripted, effect.requestId, effect.response)
       case 'reply-batches': {
         const batches = scripted.batches.filter(({ baseOffset }) => baseOffset >= effect.from)
-        return this.#answer(scripted, effect.requestId, { ...effect.response, batches })
+        const response = { ...effect.response, batches }
+        this.#answer(scripted, effect.requestId, response)
+        if (response.stream !== undefined)
+          this.step(id, { type: 'batches-sent', requestId: effect.requestId, response })
+        return
       }
       case 'commit':
         return this.#line({ node: id, event: 'commit', offset: effect.highWatermark })

@@ -55,6 +55,7 @@ export async function startCommand(configPath: string, terminal: Terminal): Prom
       electionBackoffMaxMs: config.electionBackoffMaxMs,
       fetchTimeoutMs: config.fetchTimeoutMs,
       fetchMaxWaitMs: config.fetchMaxWaitMs,
+      pipelinesFetches: config.pipelinesFetches === true,
     },
   }).catch((error: unknown) => {
     if (!terminal.signal.aborted || error !== terminal.signal.reason) throw error

@@ -1,4 +1,5 @@
 import type { RaftTransport } from '@quorate/raft'
+import { traitsOf } from './transport-traits.ts'
 
 /**
  * The transport for the target of a restore or a move. While `isCopying`, it confirms no barrier of another node: the end of its log
@@ -6,8 +7,7 @@ import type { RaftTransport } from '@quorate/raft'
  */
 export function guardCopy(transport: RaftTransport, isCopying: () => boolean): RaftTransport {
   return {
-    maxFrameBytes: transport.maxFrameBytes,
-    carriesBatchParts: transport.carriesBatchParts,
+    ...traitsOf(transport),
     request: (to, request, options) => transport.request(to, request, options),
     meet: (id, endpoints) => transport.meet?.(id, endpoints),
     serve: (handler) =>

@@ -1,5 +1,6 @@
 import type { Clock } from '@quorate/base'
 import { DeliveryError, type RaftTransport } from '@quorate/raft'
+import { traitsOf } from './transport-traits.ts'
 
 /** Fetches that go without a pause after a quiet time: a change takes two, one for its records and one for its commit. */
 const burst = 8
@@ -59,8 +60,7 @@ export function pacedTransport(
         stop()
       }
     },
-    maxFrameBytes: transport.maxFrameBytes,
-    carriesBatchParts: transport.carriesBatchParts,
+    ...traitsOf(transport),
     meet: (id, endpoints) => transport.meet?.(id, endpoints),
     async request(to, request, options) {
       if (request.type === 'fetch' && request.attachment !== undefined) hurry()

@@ -10,6 +10,7 @@ import {
 import { StoreError } from '../../errors.ts'
 import { decodeReadiness, encodeOriginQuestion } from '../../protocol/messages/status-message.ts'
 import type { Readiness } from '../../protocol/status.ts'
+import { traitsOf } from './transport-traits.ts'
 
 /** The running node of a {@link RestoreWatch}. */
 export interface WatchedNode {
@@ -43,8 +44,7 @@ export class RestoreWatch {
   /** The transport for the node's Raft. It sends nothing before `start`, because the offset is too low during the replay. */
   guard(transport: RaftTransport): RaftTransport {
     return {
-      maxFrameBytes: transport.maxFrameBytes,
-      carriesBatchParts: transport.carriesBatchParts,
+      ...traitsOf(transport),
       serve: (handler) => transport.serve(handler),
       meet: (id, endpoints) => transport.meet?.(id, endpoints),
       request: async (to, request, options) => {

@@ -1,0 +1,180 @@
+import { assertInvariant, type Batch, nextOffset, type Offset } from '@quorate/base'
+import { maxFetchesInFlight } from '../../core/state/fetch-stream.ts'
+import type { FetchRequest, FetchResponse, NodeId, RaftResponse } from '../../messages.ts'
+
+/** A response counts as lost once this many have overtaken it. */
+const maxOvertaking = 3
+
+/** One fetch on the network. */
+export interface SentFetch {
+  readonly request: FetchRequest
+  readonly sentMs: number
+}
+
+/** The result of one of the core's fetches. */
+export type FetchOutcome = { readonly response: RaftResponse } | { readonly error: unknown }
+
+interface Arrival {
+  readonly request: FetchRequest
+  readonly response: FetchResponse
+  /** The time on the network, without the wait at the leader. */
+  readonly transitMs: number
+}
+
+/**
+ * The voter's side of a stream: it keeps several fetches in flight, while the core sends one at a time. It is pure.
+ *
+ * Every fetch is a copy of the core's current one, and is sent together with it, so it claims nothing that the core has not. A
+ * response in the stream shows that this log is a prefix of the leader's, and the core is given only batches that continue it.
+ * Any doubt ends the stream, and the core's next fetch begins another at its durable end.
+ */
+export class FetchWindow {
+  readonly #id: number
+  readonly #to: NodeId
+  readonly #epoch: number
+  /** The end of the batches that the core was given. */
+  #offset: Offset
+  #highWatermark: Offset = 0
+  #readRound: number
+  /** The number of fetches to keep in flight. It grows with news in the stream, so it stays 1 with a leader that serves none. */
+  #size = 1
+  #inFlight = 0
+  #latest: SentFetch | undefined
+  /** When the core sent the fetch that has no outcome yet. */
+  #askedMs: number | undefined
+  /** Responses that the core has not been given, by `streamOffset`. */
+  readonly #arrived: Arrival[] = []
+  /** The first failure, refusal or response outside the stream. */
+  #end: FetchOutcome | Arrival | undefined
+  #hasEnded = false
+
+  constructor(id: number, to: NodeId, { epoch, fetchOffset, readRound }: FetchRequest) {
+    this.#id = id
+    this.#to = to
+    this.#epoch = epoch
+    this.#offset = fetchOffset
+    this.#readRound = readRound
+  }
+
+  /** Whether the core has stored exactly what it was given, and fetches from the same leader. */
+  isContinuedBy(to: NodeId, { epoch, fetchOffset }: FetchRequest): boolean {
+    const isOpen = !this.#hasEnded && this.#askedMs === undefined
+    return isOpen && to === this.#to && epoch === this.#epoch && fetchOffset === this.#offset
+  }
+
+  /** Accepts the core's next fetch. @returns the fetches to send now */
+  fetch(own: FetchRequest, nowMs: number): SentFetch[] {
+    assertInvariant(this.isContinuedBy(this.#to, own), 'a stream continues at the durable end of the log')
+    this.#askedMs = nowMs
+    const request: FetchRequest = Object.assign({ stream: this.#id }, own)
+    const fetches: SentFetch[] = []
+    // The first one is needed in any case, as the acknowledgement.
+    do {
+      this.#latest = { request, sentMs: nowMs }
+      fetches.push(this.#latest)
+      this.#inFlight += 1
+    } while (this.#end === undefined && this.#used < this.#size)
+    assertInvariant(
+      this.#used <= maxFetchesInFlight,
+      'a stream has a limited number of fetches and responses',
+    )
+    return fetches
+  }
+
+  received(sent: SentFetch, response: RaftResponse, nowMs: number): void {
+    this.#inFlight -= 1
+    if (response.type !== 'fetch' || response.error !== undefined || response.epoch !== this.#epoch) {
+      this.#end ??= { response }
+      return
+    }
+    const { stream, streamOffset, divergingEpoch, snapshotId, batchPart, heldMs = 0 } = response
+    const arrival = { request: sent.request, response, transitMs: nowMs - sent.sentMs - heldMs }
+    const isOrdinary = (divergingEpoch ?? snapshotId ?? batchPart) === undefined
+    if (stream === this.#id && streamOffset !== undefined && isOrdinary)
+      this.#add(arrival, streamOffset, sent === this.#latest)
+    else this.#end ??= arrival
+  }
+
+  failed(error: unknown): void {
+    this.#inFlight -= 1
+    this.#end ??= { error }
+  }
+
+  /** The outcome of the core's fetch, once. Call it after each other method. */
+  take(nowMs: number): FetchOutcome | undefined {
+    if (this.#askedMs === undefined) return undefined
+    const waitedMs = nowMs - this.#askedMs
+    const outcome = this.#hasNext ? { response: this.#join(waitedMs) } : this.#finish(waitedMs)
+    if (outcome !== undefined) this.#askedMs = undefined
+    else assertInvariant(this.#inFlight > 0, 'the core waits only while a fetch is in flight')
+    return outcome
+  }
+
+  get #used(): number {
+    return this.#inFlight + this.#arrived.length
+  }
+
+  get #hasNext(): boolean {
+    return (this.#arrived[0]?.response.streamOffset ?? Infinity) <= this.#offset
+  }
+
+  #add(arrival: Arrival, streamOffset: Offset, isLatest: boolean): void {
+    const { batches, highWatermark, readRound = 0 } = arrival.response
+    const hasRound = readRound > this.#readRound
+    const isIdle = batches.length === 0 && !hasRound && highWatermark <= this.#highWatermark
+    // With a lease, the heartbeat of an idle leader has a new round too.
+    if (batches.length > 0 || (hasRound && !hasExpired(arrival)))
+      this.#size = Math.min(maxFetchesInFlight, this.#size + 1)
+    else if (isIdle || hasExpired(arrival)) this.#size = Math.max(1, this.#size - 1)
+    this.#highWatermark = Math.max(this.#highWatermark, highWatermark)
+    this.#readRound = Math.max(this.#readRound, readRound)
+    // The core would replace an expired spare fetch, and take several of them for a leader that makes it spin.
+    if (isIdle && !isLatest && streamOffset <= this.#offset) return
+    const before = this.#arrived.findLastIndex(({ response }) => response.streamOffset! <= streamOffset)
+    this.#arrived.splice(before + 1, 0, arrival)
+  }
+
+  /** Takes the responses that continue the log, as one. The core checks its batches like any others. */
+  #join(waitedMs: number): FetchResponse {
+    const batches: Batch[] = []
+    let last: Arrival
+    let slowestMs = 0
+    do {
+      last = this.#arrived.shift()!
+      slowestMs = Math.max(slowestMs, last.transitMs)
+      // A leader that has lost track of the stream repeats batches.
+      const repeatsUntil = last.response.streamOffset! < this.#offset ? this.#offset : 0
+      for (const batch of last.response.batches) if (!(batch.baseOffset < repeatsUntil)) batches.push(batch)
+      if (batches.length > 0) this.#offset = nextOffset(batches.at(-1)!)
+    } while (this.#hasNext)
+    // The core refuses a response without batches that commits beyond its log.
+    const highWatermark = Math.min(this.#highWatermark, batches.length > 0 ? Infinity : this.#offset)
+    // `PacedFetches` takes the time that is left after `heldMs` for the link's.
+    const heldMs = waitedMs - slowestMs
+    return { ...last.response, batches, highWatermark, readRound: this.#readRound, heldMs }
+  }
+
+  /** Ends the stream, unless the response that continues the log may still come. */
+  #finish(waitedMs: number): FetchOutcome | undefined {
+    const arrived = this.#arrived
+    const isLost = arrived.length >= maxOvertaking || this.#inFlight === 0 || arrived.some(hasExpired)
+    const end = this.#end ?? (isLost ? arrived[0] : undefined)
+    if (end === undefined) return undefined
+    this.#hasEnded = true
+    if (!('request' in end)) return end
+    const { request, response, transitMs } = end
+    const { batchPart, snapshotId, divergingEpoch, ...rest } = response
+    const timing = response.heldMs === undefined ? {} : { heldMs: Math.max(0, waitedMs - transitMs) }
+    const hasContent = (batchPart ?? snapshotId ?? divergingEpoch ?? response.batches[0]) !== undefined
+    if (hasContent && (response.streamOffset ?? request.fetchOffset) === this.#offset)
+      return { response: { ...response, ...timing } }
+    // What was meant for another offset shows only that the leader is alive.
+    const highWatermark = Math.min(response.highWatermark, this.#offset)
+    return { response: { ...rest, ...timing, batches: [], highWatermark } }
+  }
+}
+
+/** Whether the leader held the fetch for as long as it may. The time is rounded on the wire. */
+function hasExpired({ request, response }: Arrival): boolean {
+  return Math.ceil(response.heldMs ?? 0) >= Math.floor(request.maxWaitMs)
+}
