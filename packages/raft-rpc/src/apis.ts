@@ -25,6 +25,7 @@ import {
   fetchRequestCodecV5,
   prefixedResponseCodec,
 } from './fetch-v1-codecs.ts'
+import { readIndexRequestCodec } from './read-index-codec.ts'
 import { refusals } from './refusals.ts'
 
 /** Above the size of any request here; the largest lists all voters. */
@@ -122,11 +123,7 @@ export const readIndexApi = defineApi<ReadIndexRequest, ReadIndexResponse>({
       response: z.object({ type: z.literal('read-index'), ...answer, offset }),
     },
     {
-      request: z.object({
-        type: z.literal('read-index'),
-        ...sender,
-        voter: z.object({ id: voterId, incarnation: z.int().positive() }).exactOptional(),
-      }),
+      request: readIndexRequestCodec,
       response: z.object({ type: z.literal('read-index'), ...answer, offset }),
     },
   ],

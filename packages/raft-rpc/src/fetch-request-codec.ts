@@ -2,7 +2,7 @@ import type { BodyCodec } from '@quorate/transport'
 import type { FetchRequest } from '@quorate/raft'
 import { attachmentBytes, readAttachment, writeAttachment } from './attachment-field.ts'
 import { assertHeader, readOffset, viewOf, writeOffset } from './fields.ts'
-import { nameBytes, readName } from './names.ts'
+import { checkedName, nameBytes, readName } from './names.ts'
 
 const at = {
   epoch: 0,
@@ -22,7 +22,6 @@ const headerBytes = 58
 
 const flag = { isJoiner: 1, hasAttachment: 2 } as const
 
-const maxNameLength = 64
 const longestWaitMs = 60_000
 const longestLeaseMs = 3_600_000
 
@@ -91,11 +90,6 @@ export const fetchRequestCodec: BodyCodec<FetchRequest> = {
     if (leaseMs !== 0) request.leaseMs = checkedMs('leaseMs', leaseMs, longestLeaseMs)
     return request
   },
-}
-
-function checkedName(field: string, name: string): string {
-  if (name.length > 0 && name.length <= maxNameLength) return name
-  throw new Error(`${field} has ${name.length} characters, not 1 to ${maxNameLength}`)
 }
 
 function checkedMs(field: string, value: number, max: number): number {

@@ -3,6 +3,7 @@ import { readText, viewOf } from './fields.ts'
 /** Names in recent messages. A node sends and receives the same few in every fetch, and converting one calls native code. */
 const recentNames: { readonly name: string; readonly bytes: Uint8Array }[] = []
 const encoder = new TextEncoder()
+const maxNameLength = 64
 const maxRecentNames = 16
 const maxRememberedBytes = 256
 
@@ -30,4 +31,10 @@ export function readName(body: Uint8Array, from: number, to: number): string {
   const name = readText(viewOf(body), from, to)
   nameBytes(name)
   return name
+}
+
+/** @throws Error if `name` is empty or too long */
+export function checkedName(field: string, name: string): string {
+  if (name.length > 0 && name.length <= maxNameLength) return name
+  throw new Error(`${field} has ${name.length} characters, not 1 to ${maxNameLength}`)
 }
