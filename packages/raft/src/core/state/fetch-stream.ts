@@ -5,7 +5,7 @@ import type { FetchRequest, FetchResponse } from '../../messages.ts'
 export const maxFetchesInFlight = 8
 
 /** Responses with batches or a read round in one round trip. Each costs the voter a sync. The other fetches are left for commits. */
-const responsesPerRoundTrip = 5
+const responsesPerRoundTrip = 4
 
 interface Unacknowledged {
   readonly endOffset: Offset

@@ -45,7 +45,7 @@ export class FetchWindow {
   /** Responses that the core has not been given, by `streamOffset`. */
   readonly #arrived: Arrival[] = []
   /** The first failure, refusal or response outside the stream. */
-  #end: FetchOutcome | Arrival | undefined
+  #end: { readonly outcome: FetchOutcome } | Arrival | undefined
   #hasEnded = false
 
   constructor(id: number, to: NodeId, { epoch, fetchOffset, readRound }: FetchRequest) {
@@ -84,7 +84,7 @@ export class FetchWindow {
   received(sent: SentFetch, response: RaftResponse, nowMs: number): void {
     this.#inFlight -= 1
     if (response.type !== 'fetch' || response.error !== undefined || response.epoch !== this.#epoch) {
-      this.#end ??= { response }
+      this.#end ??= { outcome: { response } }
       return
     }
     const { stream, streamOffset, divergingEpoch, snapshotId, batchPart, heldMs = 0 } = response
@@ -97,7 +97,7 @@ export class FetchWindow {
 
   failed(error: unknown): void {
     this.#inFlight -= 1
-    this.#end ??= { error }
+    this.#end ??= { outcome: { error } }
   }
 
   /** The outcome of the core's fetch, once. Call it after each other method. */
@@ -161,7 +161,7 @@ export class FetchWindow {
     const end = this.#end ?? (isLost ? arrived[0] : undefined)
     if (end === undefined) return undefined
     this.#hasEnded = true
-    if (!('request' in end)) return end
+    if ('outcome' in end) return end.outcome
     const { request, response, transitMs } = end
     const { batchPart, snapshotId, divergingEpoch, ...rest } = response
     const timing = response.heldMs === undefined ? {} : { heldMs: Math.max(0, waitedMs - transitMs) }
