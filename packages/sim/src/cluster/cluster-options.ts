@@ -14,6 +14,8 @@ export interface ClusterOptions {
   /** Whether the nodes are given the directories of the bootstrap voters, or only their ids. */
   readonly namesDirectories: boolean
   readonly tuning: RaftTuning & { readonly fetchTimeoutMs: number }
+  /** The chance that a process starts with `pipelinesFetches`. @default 0 */
+  readonly pipeliningRate?: number
   readonly network: MessageFaults
   /** @default links have no capacity limit */
   readonly links?: LinkOptions

@@ -82,7 +82,9 @@ export class SimulatedProcess implements Host {
     this.node = node
     this.clock = machine.clock
     this.#cluster = cluster
+    const { pipeliningRate = 0 } = cluster.options
     this.raftOptions = {
+      pipelinesFetches: pipeliningRate > 0 && cluster.random.chance(pipeliningRate),
       ...cluster.options.tuning,
       ...machine,
       id: node.id,
@@ -144,6 +146,8 @@ export class SimulatedProcess implements Host {
     return {
       maxFrameBytes,
       carriesBatchParts: true,
+      carriesReadVoter: true,
+      carriesFetchStreams: true,
       request: (to, request, options) => channel.request(to, request, options),
       serve: (handler) => {
         this.#isServing = true

@@ -60,11 +60,9 @@ export function swarm(seed: number, limits = noLimits): SwarmConfiguration {
     maxWrites: random.pick([1, 3, 10]),
     losesMajority: true,
   }
-  return {
-    ...shared,
-    cluster: chooseCluster(seed, profile, electionTimeoutMs, limits, random),
-    crashes: chooseCrashes(profile, electionTimeoutMs, random),
-  }
+  const cluster = chooseCluster(seed, profile, electionTimeoutMs, limits, random)
+  const crashes = chooseCrashes(profile, electionTimeoutMs, random)
+  return { ...shared, cluster: { ...cluster, pipeliningRate: random.pick([0, 0.7, 1]) }, crashes }
 }
 
 /** A run with a lying node. Voters do not change and there are no leases: both trust what peers say. */

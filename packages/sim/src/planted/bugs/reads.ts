@@ -24,6 +24,31 @@ export const readBugs: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'confirms a read with a spare fetch that was sent before it',
+    edits: [
+      {
+        file: 'core/leader/reads.ts',
+        find: 'of: ({ readRound }) => readRound,',
+        replace: 'of: ({ id, readRound }) => Math.max(readRound, role.streams.get(id)?.readRound ?? 0),',
+      },
+    ],
+  },
+  {
+    name: 'lets one of five voters confirm its own read',
+    edits: [
+      {
+        file: 'core/leader/reads.ts',
+        find: 'majority(replica.voters) <= 2',
+        replace: 'majority(replica.voters) <= 3',
+      },
+      {
+        file: 'driver/calls/linearizable-reads.ts',
+        find: 'majority(voterHistory.voters) <= 2',
+        replace: 'majority(voterHistory.voters) <= 3',
+      },
+    ],
+  },
+  {
     name: 'reads before it has applied the read index',
     edits: [
       {

@@ -3,6 +3,16 @@ import type { PlantedBug } from '../planted-bug.ts'
 /** Bugs in replication: sending, truncating, acknowledging and committing. */
 export const replicationBugs: readonly PlantedBug[] = [
   {
+    name: 'commits what it has only sent in a stream',
+    edits: [
+      {
+        file: 'core/leader/high-watermark.ts',
+        find: 'of: ({ endOffset }) => endOffset,',
+        replace: 'of: ({ id, endOffset }) => Math.max(endOffset, role.streams.get(id)?.offset ?? 0),',
+      },
+    ],
+  },
+  {
     name: 'treats a write as durable before the sync',
     edits: [
       {
