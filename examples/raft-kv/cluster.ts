@@ -24,7 +24,7 @@ export interface NodeOptions {
   readonly flags?: readonly Flag[]
 }
 
-type Flag = '--level' | '--join'
+type Flag = '--level' | '--join' | '--pipelined'
 
 /** A node as an operating system process, which can be started again after it ended. */
 export class NodeProcess implements AsyncDisposable {

@@ -9,6 +9,7 @@ import { type FinalState, judge, type Violation } from './judge.ts'
 
 /** What a campaign needs. */
 export interface QuorumOptions extends CampaignOptions {
+  readonly pipelined?: boolean
   readonly keys?: number
   readonly clientsPerKey?: number
 }
@@ -26,7 +27,7 @@ export interface Result extends FaultCounts {
 export async function runCampaign(options: QuorumOptions): Promise<Result> {
   const { nodes: count, minutes, seed, directory, keys = 6, clientsPerKey = 3 } = options
   const random = seededRandom(seed)
-  const nodes = await makeNodes(count, directory)
+  const nodes = await makeNodes(count, directory, options.pipelined === true ? ['--pipelined'] : [])
   try {
     await Promise.all(nodes.map((node) => node.start()))
     await findLeader(nodes)

@@ -1,13 +1,14 @@
 import { clusterFlags } from '../campaign/options.ts'
 import { saveViolations } from '../campaign/violations.ts'
 import { defineCampaign } from '../runner/campaign.ts'
+import { toggle } from '../runner/flags.ts'
 import { runCampaign } from './campaign.ts'
 
 export const quorum = defineCampaign({
   name: 'quorum',
   help: `Breaks the processes of a key-value store on Raft, and judges what its clients saw.
 Fails if a write is lost or out of order, or if the outcome of 1 % of the calls is unknown.`,
-  flags: clusterFlags,
+  flags: { ...clusterFlags, pipelined: toggle('the voters set `pipelinesFetches`') },
   async run(options) {
     const result = await runCampaign(options)
     const { outcomes, operations, violations } = result

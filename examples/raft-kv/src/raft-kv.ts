@@ -1,5 +1,5 @@
 /**
- * One node: `node raft-kv.ts [--format] [--level] [--join] ID DIRECTORY 1=HOST:PORT,HOST:PORT 2=... 3=...`. The last arguments
+ * One node: `node raft-kv.ts [--format] [--level] [--join] [--pipelined] ID DIRECTORY 1=HOST:PORT,HOST:PORT 2=... 3=...`. The last arguments
  * give the Raft address and the HTTP address of each first voter, and of this node.
  */
 import { randomUUID } from 'node:crypto'
@@ -18,7 +18,7 @@ import { KeyValueMap } from './key-value-map.ts'
 import { LevelMap } from './level-map.ts'
 
 const flag = { type: 'boolean', default: false } as const
-const options = { format: flag, level: flag, join: flag }
+const options = { format: flag, level: flag, join: flag, pipelined: flag }
 const { values, positionals } = parseArgs({ allowPositionals: true, options })
 const [id, directory, voters] = [Number(positionals[0]), positionals[1] ?? '', positionals.slice(2)]
 const addresses = voters.map((voter) => voter.split(/[=,]/))
@@ -54,6 +54,7 @@ const raft: RaftNode = openRaft({
   clusterId: 'raft-kv',
   voters: [...peers.keys()].filter((voter) => !values.join || voter !== id),
   joins: values.join,
+  pipelinesFetches: values.pipelined,
   log,
   snapshots,
   // A state in memory applies this much again at a start, at most.
