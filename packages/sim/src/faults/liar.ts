@@ -37,7 +37,7 @@ export function liar({ cluster, random }: FaultContext): Tampering {
       if (from !== liarId || !random.chance(rate)) return response
       const lies = responseLies(response, voterIds.includes(to), random)
       if (request.type === 'fetch' && response.type === 'fetch' && response.error === undefined) {
-        lies.push(...fetchLies(response, request.fetchOffset, random))
+        lies.push(...fetchLies(response, response.streamOffset ?? request.fetchOffset, random))
         if (random.chance(0.2) && mayStop(to)) lies.splice(0, Infinity, ...fatal(request.highWatermark))
       }
       const lie = random.pick(lies)

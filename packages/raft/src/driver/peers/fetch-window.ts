@@ -119,7 +119,8 @@ export class FetchWindow {
   }
 
   #add(arrival: Arrival, streamOffset: Offset, isLatest: boolean): void {
-    const { batches, highWatermark, readRound = 0 } = arrival.response
+    const { batches, readRound = 0 } = arrival.response
+    const highWatermark = committedBy(arrival)
     const hasRound = readRound > this.#readRound
     const isIdle = batches.length === 0 && !hasRound && highWatermark <= this.#highWatermark
     // With a lease, the heartbeat of an idle leader has a new round too.
@@ -139,16 +140,21 @@ export class FetchWindow {
     const batches: Batch[] = []
     let last: Arrival
     let slowestMs = 0
+    let committed = 0
+    let reported = 0
     do {
       last = this.#arrived.shift()!
       slowestMs = Math.max(slowestMs, last.transitMs)
       // A leader that has lost track of the stream repeats batches.
       const repeatsUntil = last.response.streamOffset! < this.#offset ? this.#offset : 0
       for (const batch of last.response.batches) if (!(batch.baseOffset < repeatsUntil)) batches.push(batch)
-      if (batches.length > 0) this.#offset = nextOffset(batches.at(-1)!)
+      committed = Math.max(committed, committedBy(last))
+      const endOffset = batches.length > 0 ? nextOffset(batches.at(-1)!) : this.#offset
+      if (endOffset !== this.#offset) reported = last.response.highWatermark
+      this.#offset = endOffset
     } while (this.#hasNext)
-    // The core refuses a response without batches that commits beyond its log.
-    const highWatermark = Math.min(this.#highWatermark, batches.length > 0 ? Infinity : this.#offset)
+    // Only the response with the last batch may report commits beyond it, which tell the core of a backlog.
+    const highWatermark = Math.max(committed, reported)
     // `PacedFetches` takes the time that is left after `heldMs` for the link's.
     const heldMs = waitedMs - slowestMs
     return { ...last.response, batches, highWatermark, readRound: this.#readRound, heldMs }
@@ -169,9 +175,15 @@ export class FetchWindow {
     if (hasContent && (response.streamOffset ?? request.fetchOffset) === this.#offset)
       return { response: { ...response, ...timing } }
     // What was meant for another offset shows only that the leader is alive.
-    const highWatermark = Math.min(response.highWatermark, this.#offset)
+    const highWatermark = Math.min(committedBy(end), this.#offset)
     return { response: { ...rest, ...timing, batches: [], highWatermark } }
   }
+}
+
+/** As in the core, a response commits nothing beyond its own end. A wrong high watermark would otherwise commit later batches. */
+function committedBy({ request, response }: Arrival): Offset {
+  const { batches, highWatermark, streamOffset = request.fetchOffset } = response
+  return Math.min(highWatermark, batches.length > 0 ? nextOffset(batches.at(-1)!) : streamOffset)
 }
 
 /** Whether the leader held the fetch for as long as it may. The time is rounded on the wire. */
