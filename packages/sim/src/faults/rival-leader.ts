@@ -24,7 +24,8 @@ export function electRival(context: FaultContext): void {
   const { leader, network, time } = cluster
   const followers = random.shuffled(cluster.voters.filter((voter) => voter !== leader))
   if (leader === undefined || followers.length === 0) return
-  const way = random.pick(Object.keys(ways) as (keyof typeof ways)[])
+  const names = Object.keys(ways) as (keyof typeof ways)[]
+  const way = random.pick(names.filter((name) => name !== 'minority' || cluster.voters.length >= 5))
   cluster.traceFault(leader.id, `rival leader by ${way}`)
   cluster.reach.rivalLeaders += 1
   network.heal()
@@ -81,6 +82,20 @@ const ways = {
     const roundTripMs = 2 * (network.faults.maxDelayMs + options.disk.maxSyncMs)
     time.setTimer(roundTripMs, () => turnAway(cluster, leader, others))
     time.setTimer(roundTripMs + random.between(1.6, 2.9) * electionTimeoutMs, () => leader.resume())
+  },
+  /** One voter stays with the leader and keeps reading, while a firewall makes the rest elect another. */
+  minority: ({ cluster, electionTimeoutMs }, { leader, promised, others }) => {
+    const reader = promised[0]!
+    const rest = others.filter((node) => node !== reader)
+    turnAway(cluster, leader, rest)
+    cluster.network.reset(leader.id)
+    for (const node of rest) cutOff(cluster, node, reader)
+    // The resets must arrive first, but the leader must not learn of the new epoch.
+    cluster.time.setTimer(2 * cluster.network.faults.maxDelayMs, () => {
+      for (const { id } of rest) cluster.network.block(leader.id, id)
+    })
+    for (let delayMs = 0; delayMs < 3 * electionTimeoutMs; delayMs += electionTimeoutMs / 8)
+      cluster.time.setTimer(delayMs, () => reader.read())
   },
 } as const satisfies Readonly<Record<string, Way>>
 
