@@ -19,6 +19,7 @@ const apis = [
 /** Where bodies are described that are written by hand. */
 const descriptions: Readonly<Record<string, string>> = {
   Fetch: '[Raft formats](../formats/raft.md)',
+  ReadIndex: '[Raft formats](../formats/raft.md)',
   Execute: '[Store messages](../formats/store-messages.md)',
 }
 
