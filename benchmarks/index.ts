@@ -71,7 +71,10 @@ if (values.release !== undefined && name === 'kafka' && (values.plot || part !==
 if (values.system !== undefined && (name !== 'partitions' || !['quorate', 'peer'].includes(values.system)))
   fail('--system takes "quorate" or "peer", of the benchmark "partitions"')
 const partitionsParts = ['life-cycle', 'early-restart', 'failover', 'deletion', 'floor', 'load']
-if (values.only !== undefined && (name !== 'partitions' || !partitionsParts.includes(values.only)))
+if (name === 'distance') {
+  if (values.only !== undefined && !['virtual', '2', '20', '100'].includes(values.only))
+    fail('--only takes "virtual", or a round trip of 2, 20 or 100 ms, of the benchmark "distance"')
+} else if (values.only !== undefined && (name !== 'partitions' || !partitionsParts.includes(values.only)))
   fail(`--only takes a part of the benchmark "partitions": ${partitionsParts.join(', ')}`)
 if (values.path !== undefined && name !== 'instructions') fail('--path is an option of "instructions"')
 if (values.storage !== undefined && (name !== 'store-tables' || !['memory', 'disk'].includes(values.storage)))
