@@ -1,5 +1,5 @@
 import type { Broker, BrokerOptions, Partition } from '@quorate/broker'
-import type { Controller, ControllerImage } from '@quorate/controller'
+import { type Controller, type ControllerImage, OfflineDirectory } from '@quorate/controller'
 import { doubtedReplicas } from '@quorate/controller/internal'
 import type { Store } from '@quorate/store'
 import type { BrokerExtension } from '../brokers/shared.ts'
@@ -127,8 +127,11 @@ export class RecordPlane implements BrokerExtension {
       if (member.broker()?.brokerEpoch !== undefined) member.disk.damaged.delete(logName(partition))
     }
     const doubted = doubtedReplicas(partition)
+    // A repaired replica rejoins the ISR before its broker has reported the repair, and is not elected until then.
+    const isDamaged = (id: number): boolean =>
+      partition.directories[partition.replicas.indexOf(id)] === OfflineDirectory.damaged
     const electable = [...partition.isr, ...partition.eligibleLeaderReplicas].filter(
-      (id) => !doubted.includes(id),
+      (id) => !doubted.includes(id) && (!isDamaged(id) || id === partition.leader),
     )
     for (const id of verified.keys()) if (!electable.includes(id)) verified.delete(id)
     for (const id of electable) {
