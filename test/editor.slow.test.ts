@@ -18,10 +18,8 @@ const project = new Project({
 project.createSourceFile(file, program)
 const service = project.getLanguageService().compilerObject
 
-t.test("a completion does not make the compiler compare zod's methods", async (t) => {
+t.test('a completion lists the commands', async (t) => {
   t.match(service.getCompletionsAtPosition(file, position, {})?.entries, [{ name: 'deposit' }])
-  const count = service.getProgram()!.getInstantiationCount()
-  t.ok(count < 30_000, `${count} instantiations`)
 })
 
 t.test('"go to definition" finds a command', async (t) => {
@@ -43,4 +41,27 @@ t.test("erased types keep zod's signatures, and a key does not include the text 
     source.getVariableDeclarations().map((each) => each.getType().getText()),
     ['boolean', 'boolean', '"id"[]'],
   )
+})
+
+// A cheaper constraint than `z.ZodType` makes completions faster, but shows in each of these programs.
+t.test('a field whose type is erased, or inferred from its context, has the methods of zod', async (t) => {
+  const fields = [
+    ...['table', 'event', 'fold', 'command'].map((name) => `(null! as ReturnType<typeof ${name}>).fields`),
+    '(null! as Exclude<Parameters<typeof migration>[0], z.ZodType>)',
+    '(null! as Exclude<Parameters<typeof upcast>[1], z.ZodType>)',
+    '(null! as FieldsOf<any>)',
+    'event.call(undefined, 1, {}).fields',
+    'event(1, load()).fields',
+    'event(1, { a: load() }).fields',
+  ]
+  const source = project.createSourceFile(
+    join(file, '..', 'builders.ts'),
+    `import type { z } from 'zod'
+    import { command, event, fold, migration, type Table, table, upcast } from './src/core.ts'
+    type FieldsOf<T> = T extends Table<infer F, any> ? F : never
+    declare function load<T>(): T
+    ${fields.map((each, i) => `const v${i} = ${each}['a']!.refine((x) => !x).isOptional()`).join('\n')}`,
+  )
+  for (const [i, each] of source.getVariableDeclarations().entries())
+    t.equal(each.getType().getText(), 'boolean', fields[i])
 })

@@ -21,7 +21,7 @@ import type {
   Uses,
   Value,
 } from './parts.ts'
-import { type AnyFields, declared, type FieldsOrObject } from './fields.ts'
+import { declared, type Fields, type FieldsOrObject } from './fields.ts'
 import type { EventOptions, Indexed } from './events.ts'
 import type { Migration } from './migration.ts'
 import type { Rows } from './rows.ts'
@@ -39,13 +39,13 @@ const tableOptions: ReadonlySet<string> = new Set([
 ])
 
 /** The possible keys. Both branches are the same type, but the compiler's message for the second states the rule. */
-type KeyOption<F extends AnyFields> = [Extract<z.output<F[keyof F]>, null | undefined>] extends [never]
+type KeyOption<F extends Fields> = [Extract<z.output<F[keyof F]>, null | undefined>] extends [never]
   ? KeyField<F> | readonly KeyField<F>[]
   : NonOptionalStringOrNumberField<F>
-type NonOptionalStringOrNumberField<F extends AnyFields> = KeyField<F> | readonly KeyField<F>[] | NoKey<F>
+type NonOptionalStringOrNumberField<F extends Fields> = KeyField<F> | readonly KeyField<F>[] | NoKey<F>
 
 /** Keeps the name in the message if no field can be a key. It is `never` for every valid table. */
-type NoKey<F extends AnyFields> = string extends keyof F
+type NoKey<F extends Fields> = string extends keyof F
   ? never
   : [KeyField<F>] extends [never]
     ? 'no field can be a key'
@@ -60,7 +60,7 @@ type NoKey<F extends AnyFields> = string extends keyof F
  */
 export function table<
   const Id extends number,
-  F extends AnyFields,
+  F extends Fields,
   const K extends KeyOption<F>,
   Own extends Rows<KeyOf<F, K>, Row<F>> | undefined = undefined,
   const Index extends IndexField<F> | KeyField<F> | readonly (IndexField<F> | KeyField<F>)[] = never,
@@ -133,7 +133,7 @@ export function value<T extends z.ZodType, Writes extends 'output' | undefined =
  */
 export function event<
   const Id extends number,
-  F extends AnyFields,
+  F extends Fields,
   Writes extends 'output' | undefined = undefined,
 >(
   id: Id,
@@ -160,7 +160,7 @@ export function event<
 }
 
 /** Declares a custom image with its own fold function, for data that does not fit a table. */
-export function fold<F extends AnyFields, Own, Writes extends 'output' | undefined = undefined>(
+export function fold<F extends Fields, Own, Writes extends 'output' | undefined = undefined>(
   id: number,
   fields: FieldsOrObject<F>,
   how: FoldSteps<F, Own>,

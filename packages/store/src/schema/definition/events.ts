@@ -1,5 +1,5 @@
 import type { Any } from './any.ts'
-import { type AnyFields, type Declared, declared, type FieldsOrObject } from './fields.ts'
+import { type Declared, declared, type Fields, type FieldsOrObject } from './fields.ts'
 import type { Event, Row, Scope } from './parts.ts'
 
 /** An earlier version of an event. See {@link upcast}. */
@@ -10,7 +10,7 @@ export interface Upcast<Data = unknown> extends Declared {
 }
 
 /** Options of `event`. */
-export interface EventOptions<F extends AnyFields> {
+export interface EventOptions<F extends Fields> {
   /**
    * The tags by which queries find the event: at most 32, each of 1 to 255 bytes. It must depend on the event alone. They are
    * stored with each event. If the function changes, the store adds the new tags to the old events.
@@ -57,7 +57,7 @@ export interface Indexed {
  *
  * `up` must be deterministic. It takes and returns stored values, on which no transform runs.
  */
-export function upcast<F extends AnyFields, Data>(
+export function upcast<F extends Fields, Data>(
   id: number,
   from: FieldsOrObject<F>,
   up: (data: Row<F>) => Data,

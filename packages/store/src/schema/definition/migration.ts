@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { defOf, type Schema } from '../zod/walk.ts'
-import { type AnyFields, type Declared, declared, type FieldsOrObject } from './fields.ts'
+import { type Declared, declared, type Fields, type FieldsOrObject } from './fields.ts'
 import type { Any } from './any.ts'
 import type { NewRow, Row } from './row-types.ts'
 import { givenWrites, type WritesOption } from './writes.ts'
@@ -30,7 +30,7 @@ export interface Migration extends Declared {
  * With `{ writes: 'output' }` as the last argument, both functions return stored values, and only `asInput` runs a transform. A
  * migration does not inherit that option from its table. docs/reference/migrations.md has the details.
  */
-export function migration<F extends AnyFields>(
+export function migration<F extends Fields>(
   from: FieldsOrObject<F>,
   up: (row: Row<F>) => Readonly<Record<string, unknown>> | null,
   down?: ((row: Any) => NewRow<F> | Row<F>) | WritesOption,

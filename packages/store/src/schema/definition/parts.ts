@@ -1,5 +1,5 @@
 import type { Any } from './any.ts'
-import type { AnyFields, Declared, Fields } from './fields.ts'
+import type { Declared, Fields } from './fields.ts'
 import type { Migration } from './migration.ts'
 import type { FieldNames, KeyOf, NewRow, OutputRow, ParsedRow, Row } from './row-types.ts'
 import type { RowChange } from './rows.ts'
@@ -58,7 +58,7 @@ export interface CommandAt extends At {
 
 /** Rows by key. The store derives its records, fold, snapshot and change feed. */
 export interface Table<
-  F extends AnyFields,
+  F extends Fields,
   K extends FieldNames,
   Id extends number = number,
   Own = undefined,
@@ -90,7 +90,7 @@ export interface Value<T extends z.ZodType> {
 
 /** An event, optionally with the changes that it causes. */
 export interface Event<
-  F extends AnyFields,
+  F extends Fields,
   Id extends number = number,
   U extends Uses = Uses,
 > extends Declared<F> {
@@ -100,7 +100,7 @@ export interface Event<
 }
 
 /** An event without `changes`. */
-export interface PlainEvent<F extends AnyFields, Id extends number = number> extends Event<F, Id, {}> {
+export interface PlainEvent<F extends Fields, Id extends number = number> extends Event<F, Id, {}> {
   /**
    * Declares the event's changes. They run on every node and on every replay, so they must be deterministic and must never be
    * edited.
@@ -112,7 +112,7 @@ export interface PlainEvent<F extends AnyFields, Id extends number = number> ext
 }
 
 /** An event with `writes: 'output'` and without `changes`. */
-export interface OutputEvent<F extends AnyFields, Id extends number = number>
+export interface OutputEvent<F extends Fields, Id extends number = number>
   extends PlainEvent<F, Id>, WritesOutput {
   /** See {@link PlainEvent}. */
   changes<U extends Uses>(
@@ -127,14 +127,14 @@ export interface Followed {
 }
 
 /** A custom image with its own fold function. */
-export interface Fold<F extends AnyFields, Own> extends Declared<F> {
+export interface Fold<F extends Fields, Own> extends Declared<F> {
   readonly kind: 'fold'
   readonly id: number
   readonly how: FoldSteps<F, Own>
 }
 
 /** The functions of a custom image. All three must be deterministic and must never be edited. */
-export interface FoldSteps<F extends AnyFields, Own> {
+export interface FoldSteps<F extends Fields, Own> {
   empty(): Own
   /** Returns the next image, without modifying the previous one. */
   step(image: Own, record: Row<F>, at: At): Own
@@ -180,7 +180,7 @@ export interface Scope<D extends Definition> {
 }
 
 /** An ordinary function over a transaction, which other commands may call, and which `execute` runs on the leader. */
-export interface Command<U extends Uses, I extends AnyFields, Answer> {
+export interface Command<U extends Uses, I extends Fields, Answer> {
   (tx: Tx<U>, input: NewRow<I> | ParsedRow<I>): Answer
   readonly kind: 'command'
   readonly uses: U
@@ -234,7 +234,7 @@ export interface ValueWriter<T, Given = T> {
 }
 
 /** A custom image as a command sees it. */
-export interface FoldWriter<F extends AnyFields, Own, Given = NewRow<F> | ParsedRow<F>> {
+export interface FoldWriter<F extends Fields, Own, Given = NewRow<F> | ParsedRow<F>> {
   readonly image: Own
   record(record: Given): void
 }

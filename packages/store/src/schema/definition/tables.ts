@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { AnyFields } from './fields.ts'
+import type { Fields } from './fields.ts'
 import type {
   FieldNames,
   Filter,
@@ -53,13 +53,13 @@ type FieldList<K extends FieldNames> = K extends readonly string[]
     ? readonly [K]
     : never
 /** `null` stands for an absent value, since `undefined` means "no bound". */
-type Bounds<F extends AnyFields, Names extends readonly string[]> = {
+type Bounds<F extends Fields, Names extends readonly string[]> = {
   readonly [I in keyof Names]: Names[I] extends keyof F
     ? z.output<F[Names[I]]> | (undefined extends z.output<F[Names[I]]> ? null : never)
     : never
 }
 /** An index is ordered by its fields, then by the key. */
-type IndexKey<F extends AnyFields, Index extends FieldNames, K extends FieldNames> = Bounds<
+type IndexKey<F extends Fields, Index extends FieldNames, K extends FieldNames> = Bounds<
   F,
   readonly [...FieldList<Index>, ...FieldList<K>]
 >
@@ -69,14 +69,14 @@ type IndexKey<F extends AnyFields, Index extends FieldNames, K extends FieldName
  * and maps throw. JavaScript cannot freeze a `Uint8Array`: copy one before changing it.
  */
 export type TableImage<
-  F extends AnyFields,
+  F extends Fields,
   K extends FieldNames,
   Own = undefined,
   Index extends FieldNames = FieldNames,
 > = TableReads<F, K> & ([Own] extends [undefined] ? OrderedReads<F, K, Index> : OwnReads<F, Own>)
 
 /** The reads of every table. */
-export interface TableReads<F extends AnyFields, K extends FieldNames> {
+export interface TableReads<F extends Fields, K extends FieldNames> {
   readonly size: number
   get(key: KeyOf<F, K>): Row<F> | undefined
   /** The rows whose fields equal these values. It scans the table unless the key or an index starts with one of the fields. */
@@ -85,7 +85,7 @@ export interface TableReads<F extends AnyFields, K extends FieldNames> {
 
 /** The reads of a table without custom `rows`, in key order. */
 export interface OrderedReads<
-  F extends AnyFields,
+  F extends Fields,
   K extends FieldNames,
   Index extends FieldNames,
 > extends Ordered<KeyOf<F, K>, Row<F>> {
@@ -94,14 +94,14 @@ export interface OrderedReads<
 }
 
 /** The reads of a table with custom `rows`. */
-export interface OwnReads<F extends AnyFields, Own> extends Iterable<Row<F>> {
+export interface OwnReads<F extends Fields, Own> extends Iterable<Row<F>> {
   /** The custom rows, with their own methods. */
   readonly rows: Own
 }
 
 /** A table inside a command. Reads see the command's own writes. */
 export type TableWriter<
-  F extends AnyFields,
+  F extends Fields,
   K extends FieldNames,
   Own = undefined,
   Index extends FieldNames = FieldNames,
@@ -109,14 +109,14 @@ export type TableWriter<
 
 /** A table with `writes: 'output'` inside a command. */
 export type OutputTableWriter<
-  F extends AnyFields,
+  F extends Fields,
   K extends FieldNames,
   Own = undefined,
   Index extends FieldNames = FieldNames,
 > = TableImage<F, K, Own, Index> & OutputWrites<F, K> & ([Own] extends [undefined] ? unknown : OwnWrites<Own>)
 
 /** The writes of a table with `writes: 'output'`. They run a transform only on a value that is wrapped in `asInput`. */
-export interface OutputWrites<F extends AnyFields, K extends FieldNames> extends Pick<
+export interface OutputWrites<F extends Fields, K extends FieldNames> extends Pick<
   TableWrites<F, K>,
   'has' | 'edit' | 'delete'
 > {
@@ -143,7 +143,7 @@ export interface OwnWrites<Own> {
 type KeyNames<K extends FieldNames> = K extends readonly string[] ? K[number] : K
 
 /** The writes of every table. */
-export interface TableWrites<F extends AnyFields, K extends FieldNames> {
+export interface TableWrites<F extends Fields, K extends FieldNames> {
   /** Whether the table has a row with this key. */
   has(key: KeyOf<F, K>): boolean
   /** Parses the row, and inserts it or replaces the row with its key. @throws STORE_RECORD_INVALID, STORE_UNIQUE_VIOLATION */
@@ -166,6 +166,6 @@ export interface TableWrites<F extends AnyFields, K extends FieldNames> {
 }
 
 /** A row whose fields can be assigned, except its key. Replace nested arrays and objects; they are frozen. */
-export type Editable<F extends AnyFields, K> = {
+export type Editable<F extends Fields, K> = {
   -readonly [Name in keyof Row<F> as Name extends K ? never : Name]: Row<F>[Name]
 } & { readonly [Name in keyof Row<F> as Name extends K ? Name : never]: Row<F>[Name] }

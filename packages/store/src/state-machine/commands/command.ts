@@ -15,7 +15,7 @@ import { isPromise } from '../apply/is-promise.ts'
 import { isExact } from '../deprecated-inference/inferred-parts.ts'
 import { Transaction } from './transaction.ts'
 import { source, type View } from '../apply/view.ts'
-import { type AnyFields, declared, type FieldsOrObject } from '../../schema/definition/fields.ts'
+import { declared, type Fields, type FieldsOrObject } from '../../schema/definition/fields.ts'
 import { InputCodec } from './input.ts'
 import { Refusal, withRefusals } from './refusal.ts'
 
@@ -40,7 +40,7 @@ export const again = new Again()
  * The transforms of the input's schema run before the function, except on values that are wrapped in `asStored`. Other commands
  * can call it with their `tx`.
  */
-export function command<U extends Uses, I extends AnyFields, Answer extends Synchronous | void>(
+export function command<U extends Uses, I extends Fields, Answer extends Synchronous | void>(
   uses: U,
   input: FieldsOrObject<I>,
   run: (

@@ -1,12 +1,12 @@
 import type { Any } from '../../schema/definition/any.ts'
 import type { AnyCommand, Command, NewRow, Scope } from '../../schema/definition/parts.ts'
 import type { CallOptions, EventType } from '../../schema/definition/events.ts'
-import type { AnyFields } from '../../schema/definition/fields.ts'
+import type { Fields } from '../../schema/definition/fields.ts'
 import type { Again } from './command.ts'
 import type { Refusal } from './refusal.ts'
 
 /** The input is optional if it has no required fields. */
-export type Input<I extends AnyFields> =
+export type Input<I extends Fields> =
   {} extends NewRow<I> ? [input?: Plainly<NewRow<I>>] : [input: Plainly<NewRow<I>>]
 /** Has messages show the fields instead of the name of a type. */
 type Plainly<T> = { [Name in keyof T]: T[Name] } & {}
@@ -23,7 +23,7 @@ export type Runnable<D> = {
  * A command as its caller sees it. One signature, so that a wrapper can infer its arguments. The other types of the second one
  * are what `map`, `forEach` and streams pass to a callback.
  */
-type Callable<I extends AnyFields, Result, Type extends string> = (
+type Callable<I extends Fields, Result, Type extends string> = (
   ...call: [...Input<I>, options?: CallOptions<Type> | Passed | Input<I>[0] | undefined]
 ) => Promise<Result>
 type Passed = number | string | { readonly signal?: AbortSignal | undefined }
