@@ -5,15 +5,8 @@ import { writeSynced } from '../database.ts'
 import type { LogDatabase, Operation } from '../database.ts'
 import { LogError } from '../errors.ts'
 import { beyondAll } from '../format/keys.ts'
-
-/** What abstract-level and classic-level have besides the calls of a {@link LogDatabase}. */
-interface Level extends LogDatabase {
-  readonly parent?: Level | null
-  readonly prefix?: unknown
-  readonly hooks?: object
-  readonly location?: unknown
-  on?(event: 'closed', listener: () => void): unknown
-}
+import type { Level } from './level.ts'
+import { SharedBatches } from './shared-batches.ts'
 
 /** LevelDB drops a request to flush if it groups that request with a concurrent write of the application. */
 const maxFlushAttempts = 64
@@ -48,6 +41,7 @@ export class RootDatabase {
   /** How often the database has closed. No write outlasts that. */
   closings = 0
   readonly #level: Level
+  readonly #batches: SharedBatches
   #inFlight = 0
   /** Resolves when every write that has started has ended, and its failure is counted. */
   #ended: Promise<void> = Promise.resolve()
@@ -61,6 +55,7 @@ export class RootDatabase {
 
   constructor(level: Level) {
     this.#level = level
+    this.#batches = new SharedBatches(level, (database, operations) => this.#write(database, operations))
     level.on?.('closed', () => {
       this.closings += 1
       // The next opening of LevelDB begins a new write-ahead log.
@@ -72,7 +67,7 @@ export class RootDatabase {
   /** Applies `operations` atomically to `database`, the root or a sublevel, and resolves when they are durable. */
   write(database: LogDatabase, operations: Operation[]): Promise<void> {
     if (this.#level.compactRange === undefined) return writeSynced(database, operations)
-    return this.#write(database, operations)
+    return this.#batches.write(database, operations)
   }
 
   /** Makes everything durable that an opening can read, because its caller takes that for stored. @throws LOG_IO */
