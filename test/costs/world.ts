@@ -15,6 +15,12 @@ export interface Ports {
   readonly logger: Logger
 }
 
+/** Uncounted work that restarts periodic timers before a step. It is given a fixed time, so that its own speed moves nothing. */
+export interface Preparation {
+  readonly work: () => Promise<unknown>
+  readonly ms: number
+}
+
 interface Closable {
   close(): Promise<unknown>
 }
@@ -109,9 +115,15 @@ export class World {
   }
 
   /** Records the costs of `work` on all hosts. */
-  async step<Value>(name: string, work: () => Promise<Value>): Promise<Value> {
+  async step<Value>(
+    name: string,
+    work: () => Promise<Value>,
+    preparations: readonly Preparation[] = [],
+  ): Promise<Value> {
+    const earliestMs = preparations.reduce((sum, { ms }) => sum + ms, systemClock.now())
     // The nodes of a store poll each other every second. Without a fixed phase, a faster step would move a poll into a later one.
-    if (this.#nodes.size > 0) await this.sleep((1_500 - (systemClock.now() % 1_000)) % 1_000)
+    if (this.#nodes.size > 0) await this.sleep((1_500 - (earliestMs % 1_000)) % 1_000)
+    for (const each of preparations) await Promise.all([each.work(), this.sleep(each.ms)])
     const before = { ...this.#counts, ms: systemClock.now() }
     const value = await work()
     const counts = { ...this.#counts, ms: systemClock.now() }

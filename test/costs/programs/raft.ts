@@ -3,6 +3,7 @@ import { openMemoryLog } from '@quorate/log/memory'
 import { openRaft, type RaftNode } from '@quorate/raft'
 import { rpcTransport } from '@quorate/raft-rpc'
 import { rpcClient, serveRpc } from '@quorate/transport'
+import { freshFetches } from '../setup/fresh-fetches.ts'
 import { atOnce, oneByOne } from '../setup/repeat.ts'
 import type { World } from '../world.ts'
 
@@ -52,10 +53,14 @@ export async function run(world: World): Promise<void> {
   await world.step('a read on the leader', () => leader.read())
   await world.step('100 reads at once on a follower', () => atOnce(100, () => follower.read()))
   await world.step('an idle minute', () => world.sleep(60_000))
-  await world.step('an observer catches up', async () => {
-    const observer = await open(4)
-    await world.until(() => observer.status().appliedOffset >= leader.nextOffset)
-  })
+  await world.step(
+    'an observer catches up',
+    async () => {
+      const observer = await open(4)
+      await world.until(() => observer.status().appliedOffset >= leader.nextOffset)
+    },
+    freshFetches(world, () => leader.read()),
+  )
   await world.step('a transfer of the leadership, and a commit', async () => {
     await leader.transferLeadership(follower.id)
     await world.until(() => leads(follower))

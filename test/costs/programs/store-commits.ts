@@ -1,3 +1,4 @@
+import { freshFetches } from '../setup/fresh-fetches.ts'
 import { noteOf, notes } from '../setup/notes.ts'
 import { openQuorum } from '../setup/quorum.ts'
 import { atOnce, oneByOne } from '../setup/repeat.ts'
@@ -14,7 +15,11 @@ export async function run(world: World): Promise<void> {
   )
   await world.step('a barrier on the leader', () => leader.barrier())
   await world.step('100 barriers at once on a follower', () => atOnce(100, () => follower.barrier()))
-  await world.step('a command that only reads, on a follower', () => follower.execute.get({ id: 0 }))
+  await world.step(
+    'a command that only reads, on a follower',
+    () => follower.execute.get({ id: 0 }),
+    freshFetches(world, () => leader.barrier()),
+  )
   await world.step('the first commit of 100 KB', () => put(100_000))
   for (const [name, work] of Object.entries({
     '100 KB again': () => put(100_000),
