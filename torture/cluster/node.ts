@@ -1,5 +1,6 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Config } from '@quorate/server'
 import { type Network, Program, type ProgramOptions } from '@quorate/testkit'
 import type { Address } from '@quorate/transport'
 import type { FaultyNode } from '../campaign/faults.ts'
@@ -54,6 +55,12 @@ export class Node implements FaultyNode {
   async start(): Promise<void> {
     await this.#options.network.up(this.id)
     await this.program.start()
+  }
+
+  /** Sets keys in its configuration file, for its next start. */
+  configure(keys: Partial<Config>): void {
+    const path = join(this.#options.program.directory, 'node.yaml')
+    writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), ...keys }))
   }
 
   kill(signal: Parameters<FaultyNode['kill']>[0]): Promise<void> {

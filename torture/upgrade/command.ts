@@ -6,7 +6,7 @@ import { saveViolations } from '../campaign/violations.ts'
 import { runUnderWrites } from '../cluster/campaign.ts'
 import type { Node } from '../cluster/node.ts'
 import { defineCampaign } from '../runner/campaign.ts'
-import { integer, positive, UsageError } from '../runner/flags.ts'
+import { integer, positive, toggle, UsageError } from '../runner/flags.ts'
 import { hasNewFeatures, offeredTooEarly, useNewFeatures } from './new-features.ts'
 import { produceAndConsume } from './records.ts'
 import { rollingUpgrade } from './rolling-upgrade.ts'
@@ -22,9 +22,10 @@ versions never led the mixed quorum.`,
     nodes: integer(3, 'controllers, and as many brokers'),
     minutes: positive(1, 'how long the upgrade takes'),
     from: fromFlag(undefined),
+    pipelined: toggle('the upgraded nodes set `pipelinesFetches`'),
   },
   async run(options) {
-    const { from, minutes, directory } = options
+    const { from, directory } = options
     if (from === undefined) throw new UsageError('--from must name the commit of a release, such as ed1aa57')
     using old = checkoutOf(from)
     const bin = join(old.root, 'packages/server/src/bin.ts')
@@ -39,7 +40,7 @@ versions never led the mixed quorum.`,
           refusals.push(await offeredTooEarly(kafkaAddress!))
       }
       const [counts, records] = await Promise.all([
-        rollingUpgrade(target, minutes, whileMixed).finally(() => done.abort()),
+        rollingUpgrade(target, options, whileMixed).finally(() => done.abort()),
         hasKafka ? produceAndConsume(brokers, done.signal) : undefined,
       ])
       if (hasKafka) await useNewFeatures(brokers)

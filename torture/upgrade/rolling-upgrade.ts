@@ -19,7 +19,7 @@ export interface UpgradeCounts {
  */
 export async function rollingUpgrade(
   { cluster, client, random }: Omit<BreakOptions, 'signal'>,
-  minutes: number,
+  { minutes, pipelined }: { readonly minutes: number; readonly pipelined: boolean },
   whileMixed: (brokers: readonly Node[]) => Promise<void>,
 ): Promise<UpgradeCounts> {
   const { controllers, brokers } = cluster
@@ -30,6 +30,7 @@ export async function rollingUpgrade(
     await node.kill(random.chance(50) ? 'SIGKILL' : 'SIGTERM')
     await whileMixed(brokers.filter(({ program }) => program.file === currentBin))
     node.program.file = currentBin
+    if (pipelined) node.configure({ pipelinesFetches: true })
     await node.start()
     counts.upgraded += 1
     for (const isNew of [true, false]) {
