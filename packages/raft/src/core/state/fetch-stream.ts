@@ -4,8 +4,8 @@ import type { FetchRequest, FetchResponse } from '../../messages.ts'
 /** The most fetches that a voter has in flight. */
 export const maxFetchesInFlight = 8
 
-/** Responses with batches or a read round in one round trip. Each costs the voter a sync. The other fetches are left for commits. */
-const responsesPerRoundTrip = 4
+/** Responses with batches or a read round in one round trip. Each costs the voter a sync. One fetch is left for commits. */
+const responsesPerRoundTrip = 7
 
 interface Unacknowledged {
   readonly endOffset: Offset
