@@ -2,7 +2,7 @@ import { assertInvariant, type Epoch, type Offset, type SnapshotId, type Vote } 
 import type { NodeId } from '../messages.ts'
 import type { RoleName } from '../status.ts'
 import type { Effect } from './effects.ts'
-import type { Event } from './events.ts'
+import type { BatchesSent, Event } from './events.ts'
 import { tellCommits } from './leader/fetches.ts'
 import { progressOf } from './leader/contact.ts'
 import { onWritten, propose } from './leader/leader.ts'
@@ -151,7 +151,7 @@ export class Core {
   }
 
   /** Processes one event and returns its effects. */
-  step(event: Event, time: StepTime): Effect[] {
+  step(event: Event | BatchesSent, time: StepTime): Effect[] {
     this.#setTime(time)
     assertInvariant(
       this.#hasBegun !== (event.type === 'begin'),
@@ -173,7 +173,7 @@ export class Core {
     this.#replica.wallTime = wallTime
   }
 
-  #handle(event: Event): void {
+  #handle(event: Event | BatchesSent): void {
     const { role } = this.#machine
     switch (event.type) {
       case 'begin':

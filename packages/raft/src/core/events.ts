@@ -29,8 +29,6 @@ export type Event =
    * batch. Sent while `hasUntoldCommits`.
    */
   | { readonly type: 'settled' }
-  /** The driver has answered a `reply-batches` effect whose response has a `stream`. This is what it sent. */
-  | { readonly type: 'batches-sent'; readonly requestId: number; readonly response: FetchResponse }
   /** Write the high watermark now, if no write has carried it yet. Optional: it narrows what a restart forgets. */
   | { readonly type: 'checkpoint' }
   /** The incoming snapshot is stored up to `position`. */
@@ -76,4 +74,14 @@ export interface VoterChangeRequest {
   readonly timeoutMs: number
   /** Refuses a removal unless a majority of the remaining voters fetches within the fetch timeout. @default false */
   readonly needsMajority?: boolean
+}
+
+/**
+ * The driver has answered a `reply-batches` effect whose response has a `stream`, and `response` is what it sent. Only a driver that
+ * sets `pipelinesFetches` has this event. It is not an {@link Event}, so that a switch over those stays exhaustive.
+ */
+export interface BatchesSent {
+  readonly type: 'batches-sent'
+  readonly requestId: number
+  readonly response: FetchResponse
 }

@@ -1,7 +1,7 @@
 import { afterSending, EarliestTimer, InvariantError, NewestValue, type Offset, Turn } from '@quorate/base'
 import type { Core } from '../core/core.ts'
 import type { Effect, WriteId } from '../core/effects.ts'
-import type { Event, NewPayload } from '../core/events.ts'
+import type { BatchesSent, Event, NewPayload } from '../core/events.ts'
 import { RaftError } from '../errors.ts'
 import type { NodeId } from '../messages.ts'
 import type { NodeOptions } from '../options.ts'
@@ -156,7 +156,7 @@ export class CoreLoop {
     if (this.#proposals.count > 0) this.#take({ type: 'propose', payload: this.#proposals.take() })
   }
 
-  step(event: Event): void {
+  step(event: Event | BatchesSent): void {
     this.flush()
     this.#take(event)
   }
@@ -171,7 +171,7 @@ export class CoreLoop {
     this.step({ type: 'written', id })
   }
 
-  #take(event: Event): void {
+  #take(event: Event | BatchesSent): void {
     if (!this.isOpen) return
     const { core } = this
     const { options, meter } = this.#options

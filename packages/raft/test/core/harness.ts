@@ -2,7 +2,7 @@ import type { Batch, EpochStart, HardState, LogWrite, SnapshotId } from '@quorat
 import type { CoreConfig } from '../../src/core/config.ts'
 import { Core } from '../../src/core/core.ts'
 import type { Effect } from '../../src/core/effects.ts'
-import type { Event } from '../../src/core/events.ts'
+import type { BatchesSent, Event } from '../../src/core/events.ts'
 import type { VoterHistoryStart } from '../../src/core/voters/voter-history.ts'
 import type { FetchResponse, NamedVoter, RaftRequest, RaftResponse } from '../../src/messages.ts'
 
@@ -61,7 +61,7 @@ export class CoreHarness {
   }
 
   /** One event, and the effects it has. Writes stay pending until `write` is told to finish. */
-  step(event: Event): Effect[] {
+  step(event: Event | BatchesSent): Effect[] {
     return this.core.step(event, this.#time())
   }
 

@@ -2,7 +2,7 @@ import type { Batch, EpochStart, HardState, LogWrite } from '@quorate/base'
 import type { CoreConfig } from '../../../src/core/config.ts'
 import { votersIn } from '../../../src/core/control-records.ts'
 import type { Effect } from '../../../src/core/effects.ts'
-import type { Event } from '../../../src/core/events.ts'
+import type { BatchesSent, Event } from '../../../src/core/events.ts'
 import type { VoterHistoryStart } from '../../../src/core/voters/voter-history.ts'
 import type { RaftRequest, RaftResponse } from '../../../src/messages.ts'
 import type { DeliveryFailure } from '../../../src/ports.ts'
@@ -157,7 +157,7 @@ export class ScriptedCluster {
     this.#nowMs += ms
   }
 
-  step(id: number, event: Event): void {
+  step(id: number, event: Event | BatchesSent): void {
     const scripted = this.#node(id)
     if (scripted.node === undefined) throw new Error(`node ${id} is not running`)
     scripted.node.nowMs = this.#nowMs

@@ -1,5 +1,5 @@
 import type { Effect } from '../../../src/core/effects.ts'
-import type { Event } from '../../../src/core/events.ts'
+import type { BatchesSent, Event } from '../../../src/core/events.ts'
 import { FetchWindow, type SentFetch } from '../../../src/driver/peers/fetch-window.ts'
 import type { DeliveryFailure } from '../../../src/ports.ts'
 import type { CoreHarness } from '../harness.ts'
@@ -17,7 +17,7 @@ export class ScriptedWindows {
   #stream: Stream | undefined
   #lastId = 0
 
-  step(node: CoreHarness, event: Event): Effect[] {
+  step(node: CoreHarness, event: Event | BatchesSent): Effect[] {
     const sent = 'correlationId' in event ? this.#sent.get(event.correlationId) : undefined
     if (sent === undefined) return node.step(event).flatMap((effect) => this.#perform(node, effect))
     if (event.type === 'response') sent.stream.window.received(sent.fetch, event.response, node.nowMs)
