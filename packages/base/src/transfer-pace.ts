@@ -77,8 +77,9 @@ export class TransferPace {
    * A response of `bytes` has arrived `elapsedMs` after its request. That time must not include a long poll's wait for data.
    *
    * @param isOneOfFew - no fleet grows together with this transfer
+   * @param mayHaveQueued - another piece of this transfer was on the link, so the time cannot show that the latency has risen
    */
-  received(bytes: number, elapsedMs: number, isOneOfFew = false): void {
+  received(bytes: number, elapsedMs: number, isOneOfFew = false, mayHaveQueued = false): void {
     const { timeoutMs, quickBytes = 0 } = this.#limits
     const asked = this.maxBytes
     this.#hasTimedOut = false
@@ -86,7 +87,7 @@ export class TransferPace {
     // The first sample may have included connecting, so beating it says nothing about a queue. A leap stays cautious.
     const replacesFirst = this.#fastestMs.length === 1 && !isOneOfFew
     const latencyMs = Math.min(
-      this.#latencyFor(bytes, elapsedMs, isOneOfFew),
+      this.#latencyFor(bytes, elapsedMs, isOneOfFew, mayHaveQueued),
       replacesFirst ? elapsedMs : Infinity,
     )
     const targetMs = targetShare * (timeoutMs - latencyMs)
@@ -125,9 +126,10 @@ export class TransferPace {
   }
 
   /** Records a response, and returns the latency to judge it by. */
-  #latencyFor(bytes: number, elapsedMs: number, isOneOfFew: boolean): number {
+  #latencyFor(bytes: number, elapsedMs: number, isOneOfFew: boolean, mayHaveQueued: boolean): number {
     const before = Math.min(...this.#fastestMs)
-    const isSmall = bytes <= smallBytes
+    // Small pieces form only a short queue. If their times did not count, a longer route would keep them small for ever.
+    const isSmall = bytes <= smallBytes && (!mayHaveQueued || this.#bytes <= smallBytes)
     this.#hasSmallResponse ||= isSmall
     // Pieces this slow could hardly grow by rule 1. They shrink instead, until a small one tells a long link from a slow one.
     if (!this.#hasSmallResponse && Math.min(before, elapsedMs) > this.#limits.timeoutMs / 3) return 0

@@ -14,11 +14,18 @@ export interface SentFetch {
 /** The result of one of the core's fetches. */
 export type FetchOutcome = { readonly response: RaftResponse } | { readonly error: unknown }
 
+/** A response, with what `PacedFetches` needs to measure a link on which responses overlap. */
+export interface TimedResponse extends FetchResponse {
+  readonly mayHaveQueued?: boolean
+}
+
 interface Arrival {
   readonly request: FetchRequest
   readonly response: FetchResponse
   /** The time on the network, without the wait at the leader. */
   readonly transitMs: number
+  /** Whether other batches arrived during that time, which may have delayed it. */
+  readonly mayHaveQueued: boolean
 }
 
 /**
@@ -39,6 +46,8 @@ export class FetchWindow {
   /** The number of fetches to keep in flight. It grows with news in the stream, so it stays 1 with a leader that serves none. */
   #size = 1
   #inFlight = 0
+  /** When batches last arrived. */
+  #batchesMs = -Infinity
   #latest: SentFetch | undefined
   /** When the core sent the fetch that has no outcome yet. */
   #askedMs: number | undefined
@@ -88,7 +97,10 @@ export class FetchWindow {
       return
     }
     const { stream, streamOffset, divergingEpoch, snapshotId, batchPart, heldMs = 0 } = response
-    const arrival = { request: sent.request, response, transitMs: nowMs - sent.sentMs - heldMs }
+    const startMs = sent.sentMs + heldMs
+    const mayHaveQueued = this.#batchesMs > startMs
+    if (response.batches.length > 0) this.#batchesMs = nowMs
+    const arrival = { request: sent.request, response, transitMs: nowMs - startMs, mayHaveQueued }
     const isOrdinary = (divergingEpoch ?? snapshotId ?? batchPart) === undefined
     if (stream === this.#id && streamOffset !== undefined && isOrdinary)
       this.#add(arrival, streamOffset, sent === this.#latest)
@@ -136,15 +148,17 @@ export class FetchWindow {
   }
 
   /** Takes the responses that continue the log, as one. The core checks its batches like any others. */
-  #join(waitedMs: number): FetchResponse {
+  #join(waitedMs: number): TimedResponse {
     const batches: Batch[] = []
     let last: Arrival
     let slowestMs = 0
+    let mayHaveQueued = false
     let committed = 0
     let reported = 0
     do {
       last = this.#arrived.shift()!
       slowestMs = Math.max(slowestMs, last.transitMs)
+      mayHaveQueued ||= last.mayHaveQueued
       // A leader that has lost track of the stream repeats batches.
       const repeatsUntil = last.response.streamOffset! < this.#offset ? this.#offset : 0
       for (const batch of last.response.batches) if (!(batch.baseOffset < repeatsUntil)) batches.push(batch)
@@ -157,7 +171,7 @@ export class FetchWindow {
     const highWatermark = Math.max(committed, reported)
     // `PacedFetches` takes the time that is left after `heldMs` for the link's.
     const heldMs = waitedMs - slowestMs
-    return { ...last.response, batches, highWatermark, readRound: this.#readRound, heldMs }
+    return { ...last.response, batches, highWatermark, readRound: this.#readRound, heldMs, mayHaveQueued }
   }
 
   /** Ends the stream, unless the response that continues the log may still come. */
@@ -168,9 +182,10 @@ export class FetchWindow {
     if (end === undefined) return undefined
     this.#hasEnded = true
     if ('outcome' in end) return end.outcome
-    const { request, response, transitMs } = end
+    const { request, response, transitMs, mayHaveQueued } = end
     const { batchPart, snapshotId, divergingEpoch, ...rest } = response
-    const timing = response.heldMs === undefined ? {} : { heldMs: Math.max(0, waitedMs - transitMs) }
+    const timing =
+      response.heldMs === undefined ? {} : { heldMs: Math.max(0, waitedMs - transitMs), mayHaveQueued }
     const hasContent = (batchPart ?? snapshotId ?? divergingEpoch ?? response.batches[0]) !== undefined
     if (hasContent && (response.streamOffset ?? request.fetchOffset) === this.#offset)
       return { response: { ...response, ...timing } }

@@ -11,6 +11,7 @@ import type {
 import type { NodeOptions } from '../../options.ts'
 import { DeliveryError } from '../../ports.ts'
 import { BatchAssembly } from './batch-assembly.ts'
+import type { TimedResponse } from './fetch-window.ts'
 
 type Send<Request> = (request: Request) => Promise<RaftResponse>
 
@@ -99,14 +100,14 @@ export class PacedFetches {
     throw error
   }
 
-  #onFetched(request: FetchRequest, response: FetchResponse, sentMs: number): FetchResponse {
+  #onFetched(request: FetchRequest, response: TimedResponse, sentMs: number): FetchResponse {
     const { batches, batchPart, snapshotId } = response
     const bytes = batchPart?.batch.payload.byteLength ?? encodedBytes(batches)
     // A transport may drop `heldMs`. The leader does not hold the fetch of a node that has a backlog.
     const hasBacklog = request.fetchOffset < response.highWatermark || (this.#hadData && bytes > 0)
     const heldMs = response.heldMs ?? (request.maxWaitMs === 0 || hasBacklog ? 0 : undefined)
     this.#hadData = bytes > 0
-    if (heldMs !== undefined) this.#measure(bytes, sentMs + heldMs)
+    if (heldMs !== undefined) this.#measure(bytes, sentMs + heldMs, response.mayHaveQueued)
     if (batchPart !== undefined) {
       const joined = this.#assembly.add(request, response, batchPart)
       if (joined.batchPart !== undefined) this.#advance(bytes)
@@ -137,10 +138,10 @@ export class PacedFetches {
     this.#catchUpBytes = (this.#catchUpBytes ?? 0) + bytes
   }
 
-  #measure(bytes: number, sinceMs: number): void {
+  #measure(bytes: number, sinceMs: number, mayHaveQueued = false): void {
     const nowMs = this.#options.clock.now()
     if (bytes >= this.#pace.maxBytes / 16) this.#busyMs = nowMs
-    this.#pace.received(bytes, Math.max(0, nowMs - sinceMs), this.#core.isVoter)
+    this.#pace.received(bytes, Math.max(0, nowMs - sinceMs), this.#core.isVoter, mayHaveQueued)
   }
 
   /**
