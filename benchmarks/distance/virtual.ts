@@ -50,7 +50,8 @@ async function measure(pipelinesFetches: boolean, work: Work, load: Load): Promi
       await sleep(clock, roundTripMs / 2)
       return response
     }
-    const ports = { log, clock, random, logger: silentLogger, transport: { ...transport, request } }
+    const distant = { ...transport, request, carriesReadVoter: true, carriesFetchStreams: true }
+    const ports = { log, clock, random, logger: silentLogger, transport: distant }
     const stateMachine = { apply() {}, leadership() {} }
     return openRaft({ id, directoryId, clusterId, voters, ...ports, stateMachine, pipelinesFetches })
   })

@@ -67,8 +67,6 @@ export function rpcTransport(options: RpcTransportOptions): RpcRaftTransport {
 class Rpc implements RpcRaftTransport {
   readonly maxFrameBytes: number | undefined
   readonly carriesBatchParts = true
-  readonly carriesReadVoter = true
-  readonly carriesFetchStreams = true
   readonly handlers: readonly HandledApi[]
   readonly #options: RpcTransportOptions
   readonly #clients = new Map<NodeId, { readonly address: Address; readonly client: RpcClient }>()
@@ -89,6 +87,15 @@ class Rpc implements RpcRaftTransport {
       this.#plain(fetchSnapshotApi),
       this.#plain(fetchApi),
     ]
+  }
+
+  // A spread does not copy these getters. A wrapper that is built that way may refuse their fields.
+  get carriesReadVoter(): boolean {
+    return true
+  }
+
+  get carriesFetchStreams(): boolean {
+    return true
   }
 
   async request(to: NodeId, request: RaftRequest, options: { timeoutMs: number }): Promise<RaftResponse> {

@@ -15,9 +15,7 @@ export class MemoryNetwork {
 
   /** The transport of node `id`. */
   transport(id: NodeId): RaftTransport {
-    return {
-      carriesReadVoter: true,
-      carriesFetchStreams: true,
+    const transport: RaftTransport = {
       request: (to, request, { timeoutMs }) => this.#send(id, to, request, timeoutMs),
       serve: (handler) => {
         this.#handlers.set(id, handler)
@@ -26,6 +24,11 @@ export class MemoryNetwork {
         }
       },
     }
+    // The flags are not enumerable, because a wrapper that spreads this object may refuse their fields.
+    return Object.defineProperties(transport, {
+      carriesReadVoter: { value: true },
+      carriesFetchStreams: { value: true },
+    })
   }
 
   /** Silently drops all messages to and from node `id`, so requests time out. */

@@ -28,6 +28,9 @@ async function distantQuorum(t: Test, { tuning, hasFlags = true }: Setup = {}) {
       inFlight: 0,
       mostInFlight: 0,
       bytes: 0,
+      bytesPerMs: Infinity,
+      freeMs: 0,
+      longestQueueMs: 0,
       repeats: false,
       delayMs: roundTripMs / 2,
     }
@@ -40,7 +43,15 @@ async function distantQuorum(t: Test, { tuning, hasFlags = true }: Setup = {}) {
         const asked = inner.request(to, sent, limits)
         if (link.repeats) inner.request(to, sent, limits).catch(() => undefined)
         const response = await asked
-        if (response.type === 'fetch') link.bytes += encodedBytes(response.batches)
+        const bytes =
+          response.type === 'fetch'
+            ? encodedBytes(response.batchPart ? [response.batchPart.batch] : response.batches)
+            : 0
+        link.bytes += bytes
+        link.freeMs = Math.max(link.freeMs, clock.now()) + bytes / link.bytesPerMs
+        const queueMs = link.freeMs - clock.now()
+        link.longestQueueMs = Math.max(link.longestQueueMs, queueMs)
+        if (queueMs > 0) await sleep(clock, queueMs)
         return response
       } finally {
         await sleep(clock, roundTripMs / 2)
@@ -57,10 +68,13 @@ async function distantQuorum(t: Test, { tuning, hasFlags = true }: Setup = {}) {
       random: seededRandom(id),
       logger: { ...silentLogger, warn: ({ code }: { code?: string }) => void (code && warnings.push(code)) },
       transport: {
-        ...(hasFlags && inner),
+        ...inner,
+        ...(hasFlags && {
+          carriesReadVoter: inner.carriesReadVoter,
+          carriesFetchStreams: inner.carriesFetchStreams,
+        }),
         carriesBatchParts: true,
         request,
-        serve: (handler) => inner.serve(handler),
       },
       stateMachine: { apply() {}, leadership() {} },
       shouldLead: () => id === 1,
@@ -90,7 +104,7 @@ async function distantQuorum(t: Test, { tuning, hasFlags = true }: Setup = {}) {
   }
   const read = async (raft: RaftNode): Promise<number> =>
     Math.round(await clock.settle(roundTrips(raft.read())))
-  return { clock, leader, follower, observer, warnings, open, load, read }
+  return { clock, nodes, leader, follower, observer, warnings, open, load, read }
 }
 
 for (const tuning of [{}, { readLease: {} }])
@@ -127,7 +141,7 @@ for (const without of [1, 2])
   )
 
 t.test(
-  'a transport without the flags gets no new field, and only a node with the option warns',
+  'a wrapper that does not name the flags gets no new field, and only a node with the option warns',
   async (t) => {
     const { follower, warnings, load, read } = await distantQuorum(t, {
       hasFlags: false,
@@ -163,6 +177,34 @@ t.test('a voter whose disk stalls is sent a limited amount', async (t) => {
   t.ok(follower.link.bytes <= 8 * 2_100)
   await clock.advance(3_000)
   t.equal(follower.raft.status().endOffset, leader.nextOffset)
+})
+
+t.test('a stream does not take its own queue on a slow link for latency', async (t) => {
+  for (const bytesPerMs of [100, 300, 1_000]) {
+    const { clock, nodes, leader, follower } = await distantQuorum(t)
+    for (const { link } of nodes) link.bytesPerMs = bytesPerMs
+    for (let index = 0; index < 1_000; index += 1) {
+      leader.propose(new Uint8Array(20 * bytesPerMs))
+      await clock.advance(1)
+    }
+    await clock.advance(30_000)
+    t.equal(follower.raft.status().endOffset, leader.nextOffset)
+    t.ok(
+      follower.link.longestQueueMs < 1_000,
+      `the queue stays below the request timeout at ${bytesPerMs} KB/s`,
+    )
+  }
+})
+
+t.test('a stream adapts to a route that becomes longer under load', async (t) => {
+  const { clock, nodes, leader } = await distantQuorum(t)
+  for (let index = 0; index < 400; index += 1) {
+    if (index === 50) for (const { link } of nodes) link.delayMs = 370
+    leader.propose(new Uint8Array(750))
+    await clock.advance(40)
+  }
+  await clock.advance(1_000)
+  t.equal(leader.status().highWatermark, leader.nextOffset)
 })
 
 t.test('the late fetches of a process that has exited are not taken for a duplicate process', async (t) => {
