@@ -128,7 +128,7 @@ export class TransferPace {
   /** Records a response, and returns the latency to judge it by. */
   #latencyFor(bytes: number, elapsedMs: number, isOneOfFew: boolean, mayHaveQueued: boolean): number {
     const before = Math.min(...this.#fastestMs)
-    // Small pieces form only a short queue. If their times did not count, a longer route would keep them small for ever.
+    // Small pieces form only a short queue. If their times did not count, a longer route would keep them small forever.
     const isSmall = bytes <= smallBytes && (!mayHaveQueued || this.#bytes <= smallBytes)
     this.#hasSmallResponse ||= isSmall
     // Pieces this slow could hardly grow by rule 1. They shrink instead, until a small one tells a long link from a slow one.
