@@ -60,7 +60,7 @@ export function withFaults(handler: Handler, inject: FaultInjector): Handler {
       )
     const named = listsAll ? { ...request, topics: visible() } : request
     const access = new FailingAccess(call.access, injected, topic)
-    return handler.handle(named, { ...call, signal: call.signal, access }, services)
+    return handler.handle(named, { ...call, signal: call.signal, access, hasInjectedError: true }, services)
   }
   return { table, handle }
 }

@@ -25,12 +25,12 @@ export async function fetch(
   const { minBytes = 1, maxWaitMs = 0, signal, onLease, feed, onWait } = request
   const deadlineMs = context.clock.now() + maxWaitMs
   const reading = new Reading(context, request)
-  if (request.isThrottled === true) return reading.results()
   for (let isDue = false; ;) {
     if (feed?.hasMore === true) {
       reading.add(feed.take(context.find))
       isDue ||= feed.hasFailed
     }
+    if (request.isThrottled === true) return reading.results()
     const isFromStart = reading.bytes === 0
     const { batchBytes } = reading
     const lease = batchBytes > 0 ? await reserve(context, batchBytes, request) : undefined

@@ -21,6 +21,7 @@ type Limits = Omit<ListenerFetch, 'feed' | 'partitions'>
 
 /** Slows a throttled client that asks for no wait, and ignores its throttle time. */
 const shortestHoldMs = 500
+const noRecords: Limits = { maxBytes: 0, isThrottled: true }
 
 export const fetch = serve(Fetch, async (request, call, services) => {
   const { fetchSessions, consumerTurns, quotas, traffic, clock } = services
@@ -34,9 +35,15 @@ export const fetch = serve(Fetch, async (request, call, services) => {
     const signal = call.memory.waitSignal(call.signal)
     const throttleTimeMs = await consumerTurns.wait(call, Math.max(shortestHoldMs, maxWaitMs), signal)
     if (throttleTimeMs > 0) {
-      if (continued !== undefined) return { sessionId: continued.id, throttleTimeMs }
+      if (continued !== undefined) {
+        const responses =
+          call.hasInjectedError === true
+            ? responsesOf(await readDue(continued, noRecords, call, services))
+            : []
+        return { sessionId: continued.id, responses, throttleTimeMs }
+      }
       // Some clients take a full response that omits their partitions for an error.
-      const listed = await readAll(request, { maxBytes: 0, isThrottled: true }, call, services)
+      const listed = await readAll(request, noRecords, call, services)
       return { responses: responsesOf(listed), throttleTimeMs }
     }
     maxWaitMs -= clock.now() - beganMs

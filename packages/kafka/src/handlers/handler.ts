@@ -28,6 +28,8 @@ export interface Call {
   /** Name of the listener that received the request. */
   readonly listener: string
   readonly access: ClientAccess
+  /** `access` reports an error that a test has injected, which even a throttled response must show. */
+  readonly hasInjectedError?: boolean
   /** Counts what the request holds against the broker's budget. */
   readonly memory: RequestMemory
   readonly connection: ConnectionState

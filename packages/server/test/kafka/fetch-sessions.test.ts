@@ -217,6 +217,22 @@ t.test('an injected fault matches the topics of a session', async (t) => {
   t.equal(fault.hits, 1)
 })
 
+t.test('a throttled session shows an injected error, and loses no records by it', async (t) => {
+  const { kafka, admin, next, write } = await start(t)
+  const entity = [{ entityType: 'client-id', entityName: 'test' }]
+  await admin.request(api.AlterClientQuotas, {
+    entries: [{ entity, ops: [{ key: 'consumer_byte_rate', value: 100 }] }],
+  })
+  await write('a', 'x'.repeat(1_500))
+  await next({ a: 0, b: 0 })
+  await write('a', 'later')
+  kafka.injectFault({ api: 'Fetch', topic: 'b', error: 'KAFKA_STORAGE_ERROR', times: 1 })
+  const { listed, throttleTimeMs } = await next({ a: 1 })
+  t.same(listed, { a: [], b: 'KAFKA_STORAGE_ERROR' })
+  await sleep(throttleTimeMs)
+  t.same((await next()).listed, { a: ['later'], b: [] })
+})
+
 t.test('a fetch without partitions does not wait', async (t) => {
   const { next } = await start(t)
   for (const topics of [[], [{ topic: 'a', partitions: [] }]])
