@@ -4,7 +4,7 @@ import type { Call, Services } from './handler.ts'
 /** A new connection has not been told to wait, so its delay must stay well below the clients' timeouts. */
 const firstHoldMs = 5_000
 /** A Java producer fails a record after 120 s by default, also while it waits as it was told. */
-const longestThrottleMs = 110_000
+const overdraftMs = 110_000
 
 /**
  * Holds a Produce request for what is left of its connection's throttle time. Holding it for the debt of all producers of the quota
@@ -19,7 +19,7 @@ export async function holdProducer(call: Call, { quotas, clock }: Services): Pro
 
 /** Counts the bytes of a Produce request. @returns the throttle time of its response, in milliseconds */
 export function chargeProducer(bytes: number, call: Call, { quotas, clock }: Services): number {
-  const throttleTimeMs = quotas.charge('producer_byte_rate', call, bytes, longestThrottleMs)
+  const throttleTimeMs = quotas.charge('producer_byte_rate', call, bytes, overdraftMs)
   call.connection.produceAfterMs = clock.now() + throttleTimeMs
   return throttleTimeMs
 }

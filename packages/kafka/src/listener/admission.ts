@@ -50,7 +50,9 @@ export class Admission {
     const request = decode()
     const cost = requestCost(table, request)
     this.#spend(cost)
-    const mayStart = !mustWaitForResponses(memory, cost) && memory.tryReserve(poolOf(table, memory), cost)
+    const mayStart =
+      !mustWaitForResponses(memory, cost) &&
+      (memory.tryReserve(poolOf(table, memory), cost) || tryBorrow(memory, cost))
     return { cost, request: mayStart ? request : undefined }
   }
 
@@ -66,6 +68,12 @@ export class Admission {
 
 function poolOf(table: KafkaApi, { budget }: RequestMemory): MemoryPool {
   return table === Fetch ? budget.decodedFetches : budget.decoded
+}
+
+/** Any request may use what the fetches leave free, but none waits for it or exceeds it. */
+function tryBorrow(memory: RequestMemory, cost: number): boolean {
+  const pool = memory.budget.decodedFetches
+  return pool.usedBytes + cost <= pool.maxBytes && memory.tryReserve(pool, cost)
 }
 
 /** A response is counted only once it exists, so a request that may get a large one waits while earlier ones exceed their share. */

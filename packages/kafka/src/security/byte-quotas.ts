@@ -11,6 +11,11 @@ export interface QuotaClient {
   readonly clientId: string
 }
 
+interface Quota {
+  readonly rate: number
+  readonly bucket: string
+}
+
 /** Seconds of a quota that an idle client accumulates. */
 const burstSeconds = 10
 /** Beyond this many buckets, the least recently used one is dropped. */
@@ -30,22 +35,27 @@ export class ByteQuotas {
   /**
    * Counts `bytes` against the client's quota.
    *
-   * @param longestMs - limits the result and the debt that this charge leaves, unless `bytes` alone take longer
-   * @returns the milliseconds until the client is within its quota again
+   * @param overdraftMs - a longer result is shortened towards this, by at most as much, unless `bytes` alone take longer. The debt remains
+   * @returns the milliseconds for which the client must wait
    */
-  charge(name: ByteRate, client: QuotaClient, bytes: number, longestMs = Infinity): number {
+  charge(name: ByteRate, client: QuotaClient, bytes: number, overdraftMs = 0): number {
     const quota = this.#quotaOf(name, client)
     if (quota === undefined) return 0
     const { rate, bucket } = quota
     const nowMs = this.#clock.now()
-    const { tokens: before = Infinity, atMs = nowMs } = this.#buckets.get(bucket) ?? {}
-    const refilled = Math.min(rate * burstSeconds, before + (rate * (nowMs - atMs)) / 1_000)
-    const debt = Math.min(bytes - refilled, Math.max(bytes, (rate * longestMs) / 1_000))
-    const tokens = Math.min(refilled, -debt)
+    const tokens = this.#tokensOf(quota, nowMs) - bytes
+    const overdraft = (rate * overdraftMs) / 1_000
+    const debt = Math.min(-tokens, Math.max(bytes, overdraft, -tokens - overdraft))
     this.#buckets.delete(bucket)
     this.#buckets.set(bucket, { tokens, atMs: nowMs })
     if (this.#buckets.size > maxBuckets) this.#buckets.delete(this.#buckets.keys().next().value!)
     return debt <= 0 ? 0 : Math.min(Math.ceil((debt / rate) * 1_000), 0x7fff_ffff)
+  }
+
+  /** The milliseconds of its quota that the client has left unused. A debt is negative. */
+  creditMs(name: ByteRate, client: QuotaClient): number {
+    const quota = this.#quotaOf(name, client)
+    return quota === undefined ? Infinity : (this.#tokensOf(quota, this.#clock.now()) / quota.rate) * 1_000
   }
 
   /** The most bytes that one response should carry, so that a throttled consumer is delayed by seconds rather than minutes. */
@@ -58,11 +68,13 @@ export class ByteQuotas {
     return this.#quotaOf(name, client)?.bucket
   }
 
+  #tokensOf({ rate, bucket }: Quota, nowMs: number): number {
+    const { tokens = Infinity, atMs = nowMs } = this.#buckets.get(bucket) ?? {}
+    return Math.min(rate * burstSeconds, tokens + (rate * (nowMs - atMs)) / 1_000)
+  }
+
   /** The most specific quota, in Kafka's order. Each client that falls under a default has a bucket of its own. */
-  #quotaOf(
-    name: ByteRate,
-    { principal, clientId }: QuotaClient,
-  ): { rate: number; bucket: string } | undefined {
+  #quotaOf(name: ByteRate, { principal, clientId }: QuotaClient): Quota | undefined {
     const { quotas } = this.#source.image
     if (quotas.size === 0) return undefined
     const user = principal.slice(principal.indexOf(':') + 1)

@@ -9,28 +9,34 @@ interface Consumer extends QuotaClient {
 /** A connection's place in the queue of its quota. */
 interface Place {
   readonly bucket: string
-  /** `present` while its request waits or reads, `away` after a throttled response, and `skipped` once others have overtaken it. */
-  state: 'away' | 'present' | 'skipped'
-  /** Since when it has kept another consumer waiting by being away. */
-  missedSinceMs?: number | undefined
+  /**
+   * `present` while its request waits or reads, `away` after a throttled response, `skipped` once others have overtaken it, and
+   * `vacant` once its connection has closed.
+   */
+  state: 'away' | 'present' | 'skipped' | 'vacant'
   wake?: (() => void) | undefined
 }
 
 const rate = 'consumer_byte_rate'
-/** Consumers that obey their throttle times return at about the same time, in any order. The queue waits this long for its first. */
+/**
+ * Consumers that obey their throttle times return at about the same time, in any order. The queue waits for them until this much of
+ * the quota is unused. A wait for each of them would add up, and keep throttling a quota that is no longer exceeded.
+ */
 const returnMs = 1_000
 
 /**
  * Serves the consumers of an exceeded quota in turn. Otherwise the quickest would use up the quota whenever its debt is paid.
  *
  * A connection keeps its place across throttled responses. One that is away when its turn comes is skipped, and is served as soon
- * as it returns. Turns come only while there is no debt, so the quota's rate holds.
+ * as it returns. Turns come only while there is no debt, so the quota's rate holds. A new connection takes the place of a closed
+ * one, since a consumer that reconnects would otherwise never reach the front.
  */
 export class ConsumerTurns {
   readonly #quotas: ByteQuotas
   readonly #clock: Clock
   readonly #places = new Map<ConnectionState, Place>()
-  /** By bucket, oldest first. No queue is empty. */
+  readonly #seen = new WeakSet<ConnectionState>()
+  /** By bucket, oldest first. Each queue has a place that is not vacant. */
   readonly #queues = new Map<string, Set<Place>>()
 
   constructor(quotas: ByteQuotas, clock: Clock) {
@@ -46,12 +52,15 @@ export class ConsumerTurns {
     if (known !== undefined && known.bucket === bucket) return known.state !== 'skipped'
     this.leave(connection)
     if (bucket === undefined) return false
+    const isNew = !this.#seen.has(connection)
+    this.#seen.add(connection)
     const queue = this.#queues.get(bucket)
     if (queue === undefined && this.#quotas.charge(rate, consumer, 0) === 0) return false
-    const place: Place = { bucket, state: 'present' }
+    const vacant = isNew ? queue?.values().find(isVacant) : undefined
+    const place: Place = vacant ?? { bucket, state: 'present' }
     this.#places.set(connection, place)
     this.#queues.set(bucket, (queue ?? new Set<Place>()).add(place))
-    connection.onClose(this.leave)
+    connection.onClose(this.#vacate)
     return true
   }
 
@@ -65,10 +74,9 @@ export class ConsumerTurns {
     const place = this.#places.get(connection)!
     const deadlineMs = this.#clock.now() + holdMs
     place.state = 'present'
-    place.missedSinceMs = undefined
     while (!connection.isClosed) {
       const debtMs = this.#quotas.charge(rate, consumer, 0)
-      const delayMs = debtMs > 0 ? debtMs : this.#advanceTo(place)
+      const delayMs = debtMs > 0 ? debtMs : this.#advanceTo(place, consumer)
       if (delayMs === 0) return 0
       const leftMs = deadlineMs - this.#clock.now()
       if (leftMs <= 0 || signal.aborted) {
@@ -90,31 +98,34 @@ export class ConsumerTurns {
   }
 
   /** Gives up the connection's place, if it has one. */
-  readonly leave = (connection: ConnectionState): void => {
+  leave(connection: ConnectionState): void {
+    const place = this.#places.get(connection)
+    if (place !== undefined) this.#queues.get(place.bucket)?.delete(place)
+    this.#vacate(connection)
+  }
+
+  readonly #vacate = (connection: ConnectionState): void => {
     const place = this.#places.get(connection)
     if (place === undefined) return
-    const queue = this.#queues.get(place.bucket)
     this.#places.delete(connection)
-    queue?.delete(place)
-    if (queue?.size === 0) this.#queues.delete(place.bucket)
+    place.state = 'vacant'
+    place.wake?.()
+    if (this.#queues.get(place.bucket)?.values().every(isVacant) === true) this.#queues.delete(place.bucket)
     else this.#wakeNext(place.bucket)
   }
 
-  /** Skips those before `place` that have been missed for too long. @returns the milliseconds for which the rest may delay it */
-  #advanceTo(place: Place): number {
+  /** Skips those before `place` that have not returned in time. @returns the milliseconds for which the rest may delay it */
+  #advanceTo(place: Place, consumer: Consumer): number {
     const queue = this.#queues.get(place.bucket)!
-    const nowMs = this.#clock.now()
-    let delayMs = 0
+    const leftMs = returnMs - this.#quotas.creditMs(rate, consumer)
     for (const earlier of queue) {
       if (earlier === place) break
       if (earlier.state === 'present') return Infinity
-      earlier.missedSinceMs ??= nowMs
-      delayMs = Math.max(delayMs, earlier.missedSinceMs + returnMs - nowMs)
-      if (delayMs > 0) continue
+      if (leftMs > 0) return leftMs
       earlier.state = 'skipped'
       queue.delete(earlier)
     }
-    return delayMs
+    return 0
   }
 
   #wakeNext(bucket: string): void {
@@ -134,4 +145,8 @@ export class ConsumerTurns {
       place.wake = wake
     })
   }
+}
+
+function isVacant({ state }: Place): boolean {
+  return state === 'vacant'
 }

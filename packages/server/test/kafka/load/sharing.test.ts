@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { AlterClientQuotas, Fetch, ListGroups, Produce } from '@quorate/kafka-protocol/messages'
 import t, { type Test } from 'tap'
 import { startKafka } from '../../../src/embedded/index.ts'
-import { batchOf, produce } from '../support/requests.ts'
+import { batchOf, fetchValues, produce } from '../support/requests.ts'
 import { positions, sessionOn } from '../support/session-client.ts'
 import { type WireClient, wireClient } from '../support/wire-client.ts'
 
@@ -71,12 +71,24 @@ t.test(
   },
 )
 
-t.test('only its own bytes throttle a producer beyond the default delivery timeout', async (t) => {
-  const { each, connect } = await start(t)
-  const results = await each(30, (client) => produce(client, 't', batchFor(5)))
-  t.equal(Math.max(...results.map(({ throttleTimeMs }) => throttleTimeMs)), 110_000)
+t.test(
+  'producers overdraw a quota by at most 110 s to stay within the default delivery timeout',
+  async (t) => {
+    const { each } = await start(t)
+    const longestSeconds = async (producers: number) => {
+      const results = await each(producers, (client) => produce(client, 't', batchFor(5)))
+      return Math.round(Math.max(...results.map(({ throttleTimeMs }) => throttleTimeMs)) / 1_000)
+    }
+    t.equal(await longestSeconds(30), 110)
+    const seconds = await longestSeconds(30)
+    t.ok(seconds >= 170 && seconds <= 180, `no debt is forgiven: ${seconds} s`)
+  },
+)
+
+t.test('a producer is throttled for all of its own bytes', async (t) => {
+  const { connect } = await start(t)
   const { throttleTimeMs } = await produce(await connect(), 't', batchFor(200))
-  t.equal(Math.round(throttleTimeMs / 1_000), 200)
+  t.equal(Math.round(throttleTimeMs / 1_000), 190)
 })
 
 t.test('the consumers of a quota take turns, whether they are eager, obedient, slow or idle', async (t) => {
@@ -102,6 +114,52 @@ t.test('the consumers of a quota take turns, whether they are eager, obedient, s
   t.ok(total >= 40 && total <= 46, `the quota is used, and holds: ${total}`)
   t.ok(longestMs < 600, `${longestMs} ms`)
   t.ok((await idlePoll).ms < 100_100, 'the hold is part of the wait')
+})
+
+t.test('idle consumers that poll slowly do not keep another from using their quota', async (t) => {
+  const { free, each } = await start(t)
+  for (let count = 0; count < 20; count++) await produce(free, 't', batchFor(0.5))
+  const endMs = performance.now() + 60_000
+  let seconds = 0
+  await each(21, async (client, index) => {
+    while (performance.now() < endMs) {
+      const { values, throttleTimeMs } = await fetchValues(client, index ? 'idle' : 't', 0, {
+        maxWaitMs: 500,
+      })
+      seconds += values.length / 2
+      await sleep(throttleTimeMs + 100 * index)
+    }
+  })
+  t.ok(seconds >= 65 && seconds <= 81, `${seconds} s of the quota`)
+})
+
+t.test('a consumer that reconnects after each fetch gets its turns', async (t) => {
+  const { free, each, connect } = await start(t)
+  await produce(free, 't', batchFor(3))
+  const endMs = performance.now() + 60_000
+  const counts = await each(3, async (lasting, index) => {
+    let count = 0
+    while (performance.now() < endMs) {
+      const client = index === 0 ? await connect() : lasting
+      const { values, throttleTimeMs } = await fetchValues(client, 't')
+      count += values.length
+      if (client !== lasting) client[Symbol.dispose]()
+      await sleep(throttleTimeMs)
+    }
+    return count
+  })
+  t.ok(Math.min(...counts) >= 6, counts.join())
+})
+
+t.test('other requests use the memory that fetches leave free', async (t) => {
+  const { free, each, connect } = await start(t)
+  const partitionData = Array.from({ length: 200 }, () => ({ index: 0, records: batchOf(['a']) }))
+  const request = { acks: 1, topicData: [{ name: 't', partitionData }] }
+  await produce(await connect(), 't', batchFor(30))
+  const held = each(15, (client) => client.request(Produce, request))
+  await sleep(100)
+  t.ok((await timed(free.request(Produce, request))).ms < 200)
+  await held
 })
 
 t.test('long polls of many partitions do not hold the memory of other requests', async (t) => {
