@@ -98,6 +98,29 @@ t.test(
   },
 )
 
+t.test(
+  'a start finishes the removals of a killed broker, except that of a partition that has returned',
+  async (t) => {
+    const { cluster, storage, running, key, endAll, deleteOld, move } = await openSlowDeletions(t)
+    await deleteOld()
+    await move(12)
+    const remove = storage.delete.bind(storage)
+    const killed = new Error('the process has ended')
+    storage.delete = () => Promise.reject(killed)
+    for (const { reject } of running.values()) reject(killed)
+    await cluster.kill(11)
+    t.equal((await storage.names()).length, 12)
+    ok(await cluster.append(['b']))
+    await move(12, 11)
+    storage.delete = remove
+    endAll()
+    await cluster.launchBroker(11)
+    await cluster.untilIsr(11, 12)
+    t.same(await storage.names(), ['owner', key])
+    t.same(await cluster.stored(11), ['0:a', '1:b'])
+  },
+)
+
 t.test('a full disk is freed without yielding to writes', async (t) => {
   const { cluster, running, deleteOld } = await openSlowDeletions(t)
   cluster.faults(11).isFull = true
