@@ -56,7 +56,7 @@ export class ConsumerTurns {
     this.#seen.add(connection)
     const queue = this.#queues.get(bucket)
     if (queue === undefined && this.#quotas.charge(rate, consumer, 0) === 0) return false
-    const vacant = isNew ? queue?.values().find(isVacant) : undefined
+    const vacant = isNew ? [...(queue ?? [])].find(isVacant) : undefined
     const place: Place = vacant ?? { bucket, state: 'present' }
     this.#places.set(connection, place)
     this.#queues.set(bucket, (queue ?? new Set<Place>()).add(place))
@@ -110,7 +110,7 @@ export class ConsumerTurns {
     this.#places.delete(connection)
     place.state = 'vacant'
     place.wake?.()
-    if (this.#queues.get(place.bucket)?.values().every(isVacant) === true) this.#queues.delete(place.bucket)
+    if ([...(this.#queues.get(place.bucket) ?? [])].every(isVacant)) this.#queues.delete(place.bucket)
     else this.#wakeNext(place.bucket)
   }
 
