@@ -1,5 +1,5 @@
 /**
- * The quorum's messages over `@quorate/transport`.
+ * Encodes Raft's messages, and carries them over the RPC layer of `@quorate/transport`.
  *
  * @packageDocumentation
  */

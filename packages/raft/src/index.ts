@@ -1,5 +1,5 @@
 /**
- * Raft consensus in the style of Kafka's KRaft, usable on its own.
+ * Raft consensus in the style of Kafka's KRaft: it elects a leader, and replicates a state machine on any log and transport.
  *
  * @packageDocumentation
  */

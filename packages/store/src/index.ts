@@ -1,5 +1,5 @@
 /**
- * Your own state, replicated: tables, events and commands.
+ * Keeps your own tables and events in a durable, replicated log, and changes them through atomic commands.
  *
  * @packageDocumentation
  */
