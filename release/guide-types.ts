@@ -4,12 +4,12 @@ import { documents, isGuide } from '../test/support/documents.ts'
 import type { InstalledProject } from './installed-project.ts'
 import { run } from './run.ts'
 
-/** A block of TypeScript, with its file name if the page gives one. Jest's example needs Jest's globals, and ts-jest checks it. */
-const block =
-  /(?:this as `(?<name>[\w-]+\.mts)`:\n\n)?^```(?:ts|typescript)\b(?! jest).*?\n(?<text>.*?)^```$/gms
+/** A block of TypeScript, with its file name if the page gives one. */
+const block = /(?:this as `(?<name>[\w-]+\.mts)`:\n\n)?^```(?:ts|typescript)\b.*?\n(?<text>.*?)^```$/gms
 
 /**
  * Checks the examples of all guides with `tsc --strict`, in one run. The installed declarations take much less time than the sources.
+ * The project must have the test frameworks, because one example imports Jest.
  *
  * @throws Error with the compiler's output, in which each page is a folder
  */

@@ -22,7 +22,9 @@ export const frameworks: Readonly<Record<string, readonly string[]>> = {
     'node_modules/vitest/vitest.mjs',
     'run',
     '--testTimeout=60000',
+    '--hookTimeout=60000',
     'vitest.test.mjs',
+    'orders.test.mjs',
   ],
 }
 
@@ -37,12 +39,19 @@ export function installFrameworks({ directory, root }: InstalledProject): void {
     .map((subpath) => `quorate${subpath.slice(1)}`)
   writeFileSync(join(directory, 'entry-points.cjs'), `module.exports = ${JSON.stringify(names)}\n`)
   mkdirSync(join(directory, 'tmp'))
-  addTsJest(join(directory, 'ts-jest'), root)
+  const guide = readFileSync(join(root, 'docs', 'test-frameworks.md'), 'utf8')
+  addVitestExample(directory, guide)
+  addTsJest(join(directory, 'ts-jest'), guide)
+}
+
+function addVitestExample(directory: string, guide: string): void {
+  const [, test] = /^## Vitest$.*?^```js\n(.*?)^```$/ms.exec(guide) ?? []
+  if (test === undefined) throw new Error('the guide has no example for Vitest')
+  writeFileSync(join(directory, 'orders.test.mjs'), test)
 }
 
 /** A CommonJS project in TypeScript, with the tsconfig.json and the test that the guide prints. */
-function addTsJest(directory: string, root: string): void {
-  const guide = readFileSync(join(root, 'docs', 'test-frameworks.md'), 'utf8')
+function addTsJest(directory: string, guide: string): void {
   const [, tsconfig, test] =
     /^### ts-jest$.*?^```json\n(.*?)^```$.*?^```ts jest\n(.*?)^```$/ms.exec(guide) ?? []
   if (tsconfig === undefined || test === undefined) throw new Error('the guide has no set-up for ts-jest')

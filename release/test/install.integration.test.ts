@@ -16,10 +16,10 @@ t.test(
     const project = installFromGit('npm', join(import.meta.dirname, '..', '..'), directory)
     t.doesNotThrow(() => checkExample(project), "the README's example")
     t.doesNotThrow(() => checkEntryPoints(project), 'every entry point')
-    t.doesNotThrow(() => checkGuideTypes(project), "the types of the guides' examples")
     t.doesNotThrow(() => checkBundles(project), 'ESM and CommonJS bundles')
     await t.resolves(checkCommand(project), 'the command')
     installFrameworks(project)
+    t.doesNotThrow(() => checkGuideTypes(project), "the types of the guides' examples")
     for (const [name, command] of Object.entries(frameworks))
       await t.resolves(runFramework(project, command), name)
   },
