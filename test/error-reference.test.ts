@@ -59,6 +59,13 @@ const rows = globSync(join(root, document, '*.md')).flatMap((page) =>
   })),
 )
 
+/** The codes for which the store's page only links to the page of problems. */
+const linked: readonly Code[] = Array.from(
+  readFileSync(join(root, document, 'store.md'), 'utf8').matchAll(/^- \[`(\w+)`\]\(\.\.\/problems\.md\)$/gm),
+  ([, code = '']) => ({ code, package: 'store' }),
+)
+const listed = [...rows, ...linked]
+
 /** The codes of `some` that `others` lack, each once. */
 function missing(some: readonly Code[], others: readonly Code[]): string[] {
   const known = new Set(others.map(({ code }) => code))
@@ -86,28 +93,36 @@ t.test('codes are found where sources name them', async (t) => {
 })
 
 t.test(`every code of the sources is in ${document}`, async (t) => {
-  t.same(missing(thrown, rows), [], 'codes that the document lacks')
+  t.same(missing(thrown, listed), [], 'codes that the document lacks')
 })
 
 t.test(`every code in ${document} is one of the sources`, async (t) => {
-  t.same(missing(rows, thrown), [], 'codes that nothing throws')
+  t.same(missing(listed, thrown), [], 'codes that nothing throws')
 })
 
 t.test(`${document} lists each code once, in the section of a package that names it`, async (t) => {
-  const codes = rows.map(({ code }) => code)
+  const codes = listed.map(({ code }) => code)
   t.same(
     codes.filter((code, index) => codes.indexOf(code) !== index),
     [],
     'codes that are there twice',
   )
   const homes = Map.groupBy(thrown, ({ code }) => code)
-  const misplaced = rows.filter(
+  const misplaced = listed.filter(
     (row) => homes.get(row.code)?.every((home) => home.package !== row.package) === true,
   )
   t.same(
     misplaced.map(({ code, package: section }) => `${code} in ${section}`),
     [],
     'codes in the section of another package',
+  )
+})
+
+t.test('each code that links to the page of problems has a row there', async (t) => {
+  const problems = readFileSync(join(root, 'docs/reference/problems.md'), 'utf8')
+  t.same(
+    linked.filter(({ code }) => !problems.includes(`\n| \`${code}\` `)),
+    [],
   )
 })
 

@@ -1,4 +1,4 @@
-/** `pnpm torture NAME`: injects faults under a package, and counts what was lost. docs/testing.md describes each campaign. */
+/** `pnpm torture NAME`: injects faults under a package, and counts what was lost. docs/reference/campaigns.md describes each campaign. */
 import { aging } from './aging/command.ts'
 import { backup } from './backup/command.ts'
 import { cluster } from './cluster/command.ts'

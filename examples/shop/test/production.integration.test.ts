@@ -9,8 +9,10 @@ import { shop } from '../src/shop.ts'
 import { fileOf, livez, readinessProbe, readyz, shopCluster } from './cluster.ts'
 import { alertNames, isInstalled, startPrometheus } from './prometheus.ts'
 
-const page = readFileSync(fileOf('docs/production.md'), 'utf8')
-const documented = new Set(Array.from(page.matchAll(/^ {4,}(quorate .*)$/gm), ([, line]) => line!))
+const pages = ['docs/production.md', 'docs/recovery.md']
+  .map((page) => readFileSync(fileOf(page), 'utf8'))
+  .join('\n')
+const documented = new Set(Array.from(pages.matchAll(/^ {4,}(quorate .*)$/gm), ([, line]) => line!))
 const all = [1, 2, 3]
 
 t.test(
@@ -25,7 +27,7 @@ t.test(
     )
     const { request, provider, monitor } = cluster
     const used = new Set<string>()
-    /** Runs the line of the page that starts with `start`, with real values for those of its example. */
+    /** Runs the line of the pages that starts with `start`, with real values for those of its example. */
     const run = async (start: string, values: Readonly<Record<string, unknown>> = {}) => {
       const line = documented.has(start) ? start : [...documented].find((each) => each.startsWith(start))!
       used.add(line)
@@ -366,7 +368,7 @@ t.test(
       )
     })
 
-    t.same(used, documented, 'every command of the page has run')
+    t.same(used, documented, 'every command of the pages has run')
     t.same(prometheus.fired, new Set(alertNames), 'every alert has fired')
   },
 )

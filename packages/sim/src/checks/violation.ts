@@ -1,4 +1,4 @@
-/** The invariants that a run checks. docs/reference/campaigns.md summarizes them. */
+/** The invariants that a run checks. The package's README summarizes them. */
 export type Rule =
   | 'one leader per epoch'
   | 'an epoch is led by one process'
