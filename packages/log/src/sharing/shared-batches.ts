@@ -1,13 +1,9 @@
-import { systemClock } from '@quorate/base'
-import { defer, within } from '@quorate/base/internal'
+import { defer } from '@quorate/base/internal'
 import type { LogDatabase, Operation } from '../database.ts'
 import { isUnobserved } from './level.ts'
 
 /** The size up to which LevelDB itself groups writes. */
 const maxGroupBytes = 1024 * 1024
-
-/** Milliseconds that a group waits for the previous batch. Batches may overlap, so a stalled one need not block the next. */
-const maxWaitMs = 250
 
 type Write = (database: LogDatabase, operations: Operation[]) => Promise<void>
 
@@ -19,14 +15,15 @@ interface Group {
 }
 
 /**
- * Group commit for the logs of one root database: writes that arrive during a batch share the next one.
+ * Group commit for the logs of one root database: the writes of one tick share a batch.
  *
- * Separate batches would cost a sync each, and each would have to wait for the outcome of the others.
+ * Separate batches would cost a sync each, and each would have to wait for the outcome of the others. Overlapping writes
+ * resolve together, so busy logs soon write in the same tick. No write waits longer, because the caller may close the database.
  */
 export class SharedBatches {
   readonly #root: LogDatabase
   readonly #write: Write
-  #inFlight: Promise<void> | undefined
+  #inFlight = 0
   #waiting: Group | undefined
   /** The last group had several writes, whose callers may all write again in one tick. */
   #wasShared = false
@@ -39,7 +36,7 @@ export class SharedBatches {
   /** Writes to the root or to a sublevel. The writes of one batch succeed or fail together. */
   write(database: LogDatabase, operations: Operation[]): Promise<void> {
     if (!isUnobserved(database, this.#root)) return this.#write(database, operations)
-    if (this.#inFlight === undefined && this.#waiting === undefined && !this.#wasShared)
+    if (this.#inFlight === 0 && this.#waiting === undefined && !this.#wasShared)
       return this.#start(database, operations)
     const bytes = operations.reduce((sum, each) => sum + sizeOf(each), this.#waiting?.bytes ?? 0)
     if (bytes > maxGroupBytes) return this.#write(database, operations)
@@ -52,7 +49,6 @@ export class SharedBatches {
   }
 
   async #writeWaiting(): Promise<void> {
-    if (this.#inFlight !== undefined) await within(systemClock, maxWaitMs, this.#inFlight)
     // The callers that were just answered may have more to write.
     await new Promise<void>((resolve) => defer.tick(resolve))
     const { writes } = this.#waiting!
@@ -63,10 +59,9 @@ export class SharedBatches {
 
   #start(database: LogDatabase, operations: Operation[]): Promise<void> {
     const writing = this.#write(database, operations)
-    const end = (): void => {
-      if (this.#inFlight === ended) this.#inFlight = undefined
-    }
-    const ended = (this.#inFlight = writing.then(end, end))
+    const end = (): void => void (this.#inFlight -= 1)
+    this.#inFlight += 1
+    writing.then(end, end)
     return writing
   }
 }

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { Level } from 'level'
 import t from 'tap'
 import type { Test } from 'tap'
@@ -58,6 +59,15 @@ t.test('no write of a failed batch is acknowledged, and the other logs continue'
   failing.restore()
   await append(logs[0]!)
   t.same(await textsAfterRestart(), ['xx', 'x', 'x', 'x', 'x', 'x'])
+})
+
+t.test('a database that closes finishes the writes of the previous turn', async (t) => {
+  const { root, logs } = await setUp(t)
+  for (const _ of [1, 2]) await append(logs[0]!)
+  const appended = t.resolves(Promise.all(logs.map((log) => append(log))))
+  await setImmediate()
+  await root.close()
+  await appended
 })
 
 const observers: Record<string, (root: Level) => unknown> = {
