@@ -63,5 +63,5 @@ t.test('a field whose type is erased, or inferred from its context, has the meth
     ${fields.map((each, i) => `const v${i} = ${each}['a']!.refine((x) => !x).isOptional()`).join('\n')}`,
   )
   for (const [i, each] of source.getVariableDeclarations().entries())
-    t.equal(each.getType().getText(), 'boolean', fields[i])
+    t.equal(each.getType().getText(), 'boolean', fields[i]!)
 })
