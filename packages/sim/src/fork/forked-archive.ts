@@ -99,7 +99,8 @@ export class ForkedArchive {
     archiver.applied = (batch, ordered, replica) => {
       if (!side.isKnown(ordered.position)) {
         const bytes = Uint8Array.from(ordered.bytes)
-        side.onApplied(ordered.position, {
+        side.onApplied({
+          position: ordered.position,
           header: readBatch(bytes),
           bytes,
           offset: replica.folded.state.offset,

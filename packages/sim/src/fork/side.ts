@@ -5,6 +5,7 @@ import type { readBatch } from '@quorate/store/testing'
 export interface KnownBatch {
   readonly header: ReturnType<typeof readBatch>
   readonly bytes: Uint8Array
+  readonly position: number
   /** The offset after it. */
   readonly offset: Offset
   /** Looked up when the batch is applied: a seeded id has only 32 random bits, so a later batch may repeat it. */
@@ -65,9 +66,9 @@ export class Side {
     return position <= this.#last.position
   }
 
-  onApplied(position: number, batch: KnownBatch): void {
+  onApplied(batch: KnownBatch): void {
     this.#batches.set(batch.header.id, { ...batch, previous: this.#batches.get(batch.header.previous) })
-    this.#last = { id: batch.header.id, position }
+    this.#last = { id: batch.header.id, position: batch.position }
   }
 
   /** The longest time without a renewal of its claim, since the first. */

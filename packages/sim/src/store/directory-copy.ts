@@ -91,8 +91,12 @@ export class DirectoryCopy {
     const clock = this.#clock
     const archive = this.#archive
     const log = memoryLog()
-    const batches = archive.original.log.map(({ bytes: payload }, baseOffset) => {
-      return { baseOffset, count: 1, epoch: 1, attributes: 0, timestampMs: 0, payload }
+    // A real copy keeps its positions, which the marks of a purge and the names of chunks contain. A local log begins at 0 and has no
+    // holes, so the batches also cover the offsets of Raft's own records.
+    const batches = archive.original.log.map(({ bytes: payload, position }, index, all) => {
+      const baseOffset = index === 0 ? 0 : position
+      const count = (all[index + 1]?.position ?? position + 1) - baseOffset
+      return { baseOffset, count, epoch: 1, attributes: 0, timestampMs: 0, payload }
     })
     monitor.trace(0, 'fault', -1, -1, batches.length, 'the store is copied')
     await log.write({ batches })
