@@ -25,7 +25,8 @@ export async function gapsIn(
     let last: ChunkName | undefined
     for await (const chunk of chunksFrom(objects, { id }, base.offset)) {
       if (chunk.fromOffset <= (last ?? base).offset) last = chunk
-      if (chunk.offset >= end) break
+      // Positions begin again at a move, so a chunk of the next run may sort before the one that reaches `end`.
+      if ((last ?? base).offset >= end || chunk.offset > end) break
     }
     if ((last ?? base).offset < end)
       gaps.push({ after: last ? (await objects.chunk(last.name)).last : base, resumesAt: next })
