@@ -13,7 +13,7 @@ export interface MessagePair {
 const sender = { clusterId: 'c', epoch: 7, quorumId: 'q' }
 
 /** Batches with payloads of many sizes. */
-export const batches: readonly Batch[] = [0, 1, 1_000, 200_000].map((length, index) => ({
+const batches: readonly Batch[] = [0, 1, 1_000, 200_000].map((length, index) => ({
   baseOffset: 10 + 2 * index,
   count: 2,
   epoch: 5 + index,
