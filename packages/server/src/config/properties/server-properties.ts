@@ -125,6 +125,7 @@ function translate(file: Properties): ServerProperties {
   const listeners = readListeners(file, roles)
   const controllers = quorum(file, nodeId, listeners.controller)
   const waitForPeers = file.boolean('quorate.wait.for.peers')
+  const pipelinesFetches = file.boolean('quorate.pipelines.fetches')
   const config = validated(file, {
     nodeId,
     roles,
@@ -133,6 +134,7 @@ function translate(file: Properties): ServerProperties {
     listener: nodeListener(file, listeners),
     ...controllers,
     ...(waitForPeers !== undefined && { waitForPeers }),
+    ...(pipelinesFetches !== undefined && { pipelinesFetches }),
     tls: nodeTls(file, listeners),
     rack: file.text('broker.rack'),
     ...authorizerOf(file, listeners),
