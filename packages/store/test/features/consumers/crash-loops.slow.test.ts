@@ -21,6 +21,8 @@ async function supervise(t: Test, options: object, handlersIn: (process: Process
   await write(2)
   let deaths = 0
   for (let { store, die } = first; ; { store, die } = await start()) {
+    // A new process builds its index on a real disk, which could outlast the virtual seconds below.
+    await run(Array.fromAsync(store.events(deposits)), 1)
     const state = { isDead: false }
     const handlers = handlersIn({
       wait: (ms) => wait(ms).then(() => (state.isDead ? never() : undefined)),
