@@ -43,6 +43,6 @@ function commandsOf(command: Command, path: string): Surface {
 /** error-reference.test.ts checks that these pages list exactly the codes in the sources. */
 function errorCodes(root: string): string[] {
   return globSync(['errors.md', 'errors/*.md'].map((page) => join(root, 'docs/reference', page))).flatMap(
-    (page) => readFileSync(page, 'utf8').match(/(?<=^\| `)[A-Z_]+(?=`)/gm) ?? [],
+    (page) => readFileSync(page, 'utf8').match(/(?<=^\| `|^- \[`)[A-Z_]+(?=`)/gm) ?? [],
   )
 }
