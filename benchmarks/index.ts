@@ -4,7 +4,8 @@
  * Every other file in this folder that exports `benchmark` is one. `store --log all` is `orderings`: the store on each place that can
  * keep its log. `log --sustained` is `log-sustained`; `quorum --counts` and `event-store --entities` are named likewise.
  * `--release PATH` compares with another installed checkout. `instructions --path NAME` counts one path.
- * `--plot` writes the result to docs/performance/NAME.md and docs/plots.
+ * `headline --only GROUP` measures a group of the README's rows.
+ * `--plot` writes the result, with the number of this release, to docs/performance/NAME.md and docs/plots.
  */
 import { readdirSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -74,6 +75,13 @@ const partitionsParts = ['life-cycle', 'early-restart', 'failover', 'deletion', 
 if (name === 'distance') {
   if (values.only !== undefined && !['virtual', '2', '20', '100'].includes(values.only))
     fail('--only takes "virtual", or a round trip of 2, 20 or 100 ms, of the benchmark "distance"')
+} else if (name === 'headline') {
+  const { parts } = await import('./headline.ts')
+  if (!parts.includes(values.only ?? ''))
+    fail(`the benchmark "headline" needs --only with one of: ${parts.join(', ')}`)
+} else if (name === 'kafka' && values.only !== undefined) {
+  if (values.release === undefined || !['100', '1024'].includes(values.only))
+    fail('--only takes a record size of 100 or 1024 bytes, of the benchmark "kafka" with --release')
 } else if (values.only !== undefined && (name !== 'partitions' || !partitionsParts.includes(values.only)))
   fail(`--only takes a part of the benchmark "partitions": ${partitionsParts.join(', ')}`)
 if (values.path !== undefined && name !== 'instructions') fail('--path is an option of "instructions"')
@@ -104,7 +112,7 @@ for await (const row of benchmark({ ...options, ...selection })) {
 if (!values.json) process.stdout.write(`${formatTable(rows)}\n`)
 if (values.plot) {
   const { publish } = await import('./report/publish.ts')
-  publish(name, `pnpm bench ${process.argv.slice(2).join(' ')}`, rows)
+  publish(name, `pnpm bench ${process.argv.slice(2).join(' ')}`, rows, name === 'headline' ? only : undefined)
 }
 
 function fail(message: string): never {

@@ -5,15 +5,16 @@
  *
  * `--gigabytes G` scales all sizes and warm-ups. Below the default of 1, Kafka's JVMs are still cold and the ratios favour Quorate.
  * `--transactions` measures transactions instead, and `--growth` one broker with G and with 10 G on its disk. `--release PATH`
- * compares with an earlier release instead of Kafka, both from their sources.
+ * compares with an earlier release instead of Kafka, both from their sources. With it, `--only BYTES` runs only the four shapes with
+ * that record size. The benchmark "headline" measures the latency.
  */
 import { apacheKafka, quorate, type Server } from '../torture/kafka/cluster.ts'
 import { prepareKafkaJars } from '../torture/kafka/java.ts'
-import { growth, latency, type Shape, type Speeds, startup, throughput } from './kafka/measure.ts'
+import { growth, nameOf, type Shape, type Speeds, startup, throughput } from './kafka/measure.ts'
 import { buildPackage, inMemory, releaseServer, type System, withCluster } from './kafka/systems.ts'
 import { PerformanceTools } from './kafka/tools.ts'
 import { transactionRows } from './kafka/transactions.ts'
-import { type Benchmark, median, type Row } from './table.ts'
+import { type Benchmark, median, paired, type Row } from './table.ts'
 
 const peer = 'Kafka'
 
@@ -30,9 +31,9 @@ const measurements = 3
 /** Three JVMs on two cores need minutes to compile Kafka's hot code. Kafka runs first, so it also warms the client. */
 const warmUpSeconds = { kafka: 150, onDisk: 45, inMemory: 20 }
 
-export const benchmark: Benchmark = async function* ({ runs, gigabytes, part, release }) {
+export const benchmark: Benchmark = async function* ({ runs, gigabytes, part, release, only }) {
   const hasKafka = prepareKafkaJars()
-  if (release !== undefined) return yield* hasKafka ? releaseRows(release, gigabytes) : []
+  if (release !== undefined) return yield* hasKafka ? releaseRows(release, gigabytes, only) : []
   const program = buildPackage()
   if (part !== undefined && !hasKafka) return
   if (part !== undefined) return yield* (part === 'growth' ? growthRows : transactionRows)(program, gigabytes)
@@ -56,30 +57,39 @@ async function* growthRows(program: string, gigabytes: number): AsyncGenerator<R
     yield { row, unit, value: after![figure], peer: smaller, peerValue: before![figure] }
 }
 
-async function* releaseRows(release: string, scale: number): AsyncGenerator<Row> {
+async function* releaseRows(release: string, scale: number, only: string | undefined): AsyncGenerator<Row> {
   await using tools = new PerformanceTools()
   const servers = [quorate(), releaseServer(release)] as const
   const rows: Row[] = []
-  const add = (row: string, unit: string, [value, peerValue]: readonly number[]): void =>
-    void rows.push({ row, unit, value: value!, peer: 'the release', peerValue: peerValue! })
+  const add = (row: string, unit: string, [ours, theirs]: readonly number[][]): void =>
+    void rows.push({
+      row,
+      unit,
+      peer: 'the release',
+      ...paired(ours!.map((value, run) => [value, theirs![run]!])),
+    })
+  const isSelected = ({ bytes }: Shape): boolean => only === undefined || bytes === Number(only)
   await withCluster(servers[0], 3, (ours) =>
     withCluster(servers[1], 3, async (theirs) => {
       const clusters = [ours, theirs]
       for (const cluster of clusters) cluster.start()
       for (const cluster of clusters) await cluster.settled()
-      for (const shape of shapesOf(scale / 4))
+      for (const shape of shapesOf(scale / 4).filter(isSelected))
         for (const cluster of clusters) await throughput(tools, cluster, shape)
-      for (const shape of shapesOf(scale)) {
+      for (const shape of shapesOf(scale).filter(isSelected)) {
         const results = await alternate(clusters.map((cluster) => () => throughput(tools, cluster, shape)))
-        const of = (figure: keyof Speeds): number[] => results.map((all) => medianSpeeds(all)[figure])
+        const of = (figure: keyof Speeds): number[][] =>
+          results.map((all) => all.map((speeds) => speeds[figure]))
         add(`produce; ${nameOf(shape)}`, 'MB/s', of('produce'))
         add(`fetch; ${nameOf(shape)}`, 'MB/s', of('fetch'))
         add(`CPU to produce; ${nameOf(shape)}`, 'CPU s/GB', of('produceCpu'))
+        add(`CPU to fetch; ${nameOf(shape)}`, 'CPU s/GB', of('fetchCpu'))
       }
     }),
   )
-  const restarts: number[] = []
-  for (const server of servers) restarts.push((await growth(tools, server, scale / 10))[1]!.restartMs)
+  if (only !== undefined) return yield* rows
+  const restarts: number[][] = []
+  for (const server of servers) restarts.push([(await growth(tools, server, scale / 10))[1]!.restartMs])
   add(`start after SIGKILL with ${scale} GB on disk`, 'ms', restarts)
   yield* rows
 }
@@ -123,7 +133,7 @@ async function* compare(program: string, scale: number): AsyncGenerator<Row> {
       await measure(`${name}, warming up`, system, shapes[turn % shapes.length]!)
   }
   const [kafka, disk, memory, flushing]: [Speeds[], Speeds[], Speeds[], Speeds[]] = [[], [], [], []]
-  const [theirP99, ourP99] = await withCluster(apacheKafka, 3, (theirs) =>
+  await withCluster(apacheKafka, 3, (theirs) =>
     withCluster(quorate(program), 3, async (ours) => {
       for (const cluster of [theirs, ours]) cluster.start()
       for (const cluster of [theirs, ours]) await cluster.settled()
@@ -141,9 +151,6 @@ async function* compare(program: string, scale: number): AsyncGenerator<Row> {
         for (const [at, list] of [kafka, disk, memory, flushing].entries())
           list.push(medianSpeeds(results[at]!))
       }
-      return await alternate(
-        [theirs, ours].map((cluster) => () => latency(tools, cluster, Math.max(1, 10 * scale))),
-      )
     }),
   )
 
@@ -168,8 +175,6 @@ async function* compare(program: string, scale: number): AsyncGenerator<Row> {
   yield* rowsOf('fetch, in memory', 'fetch', memory, { target: 0.8 })
   yield* rowsOf('CPU to produce, on disk', 'produceCpu', disk, { ...cpu, target: 1.2 })
   yield* rowsOf('CPU to fetch, on disk', 'fetchCpu', disk, { ...cpu, target: 4 })
-  const p99 = { value: median(ourP99!), peerValue: median(theirP99!), unit: 'ms' }
-  yield { row: 'p99 latency at 1,000 records/s; RF 3', ...p99, peer, target: 1.5, promise: 'at most' }
 }
 
 function shapesOf(scale: number, flushes = false): Shape[] {
@@ -179,10 +184,6 @@ function shapesOf(scale: number, flushes = false): Shape[] {
       return { bytes, replicas, partitions, records, flushes }
     }),
   )
-}
-
-function nameOf({ bytes, partitions, replicas }: Shape): string {
-  return `${bytes} B, ${partitions} partition${partitions === 1 ? '' : 's'}, RF ${replicas}`
 }
 
 function describe({ produce, produceCpu, fetch, fetchCpu, compilerShare }: Speeds): string {

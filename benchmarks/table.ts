@@ -46,7 +46,7 @@ export interface BenchmarkOptions {
   readonly release?: string | undefined
   /** Selects one row of the benchmark "instructions". */
   readonly path?: string | undefined
-  /** Select one number of partitions, one system and one part of the benchmark "partitions". "distance" has parts too. */
+  /** Select one number of partitions, one system and one part of the benchmark "partitions". "distance", "headline" and "kafka" have parts too. */
   readonly size?: number | undefined
   readonly system?: string | undefined
   readonly only?: string | undefined

@@ -41,6 +41,16 @@ t.test('a new page without a measured peer has no peer columns and no plot', asy
   ])
 })
 
+t.test("a group's table names its release, and leaves the other groups alone", async (t) => {
+  const page = resultsPage('<!-- reads -->\nkept\n<!-- end -->\n<!-- writes -->\nold\n<!-- end -->\n', {
+    ...results({ ...appends, peer: 'level', peerValue: 4_000 }),
+    release: '0.10',
+    group: 'writes',
+  })
+  t.match(page, /kept[^]*<!-- writes -->[^]*Measured for release 0\.10\.[^]*\| append /)
+  t.notMatch(page, /old|plots/)
+})
+
 t.test('a page without markers is refused', async (t) => {
   t.throws(() => resultsPage('# Log\n', results(opening)), /needs the markers/)
 })

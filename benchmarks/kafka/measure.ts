@@ -55,13 +55,33 @@ async function withTopic<Result>(
   return result
 }
 
+export function nameOf({ bytes, partitions, replicas }: Shape): string {
+  return `${bytes} B, ${partitions} partition${partitions === 1 ? '' : 's'}, RF ${replicas}`
+}
+
+/** Kafka's followers need a second or two to begin fetching a new topic, so some records go to every partition first. @returns their number */
+async function prime(tools: PerformanceTools, load: Load, { partitions }: Shape): Promise<number> {
+  const records = 10 * partitions
+  await tools.produce({ ...load, records }, { properties: 'batch.size=1' })
+  return records
+}
+
+/** Produces to a new topic. @returns MB of values per second */
+export async function produceRate(tools: PerformanceTools, system: System, shape: Shape): Promise<number> {
+  const { recordsPerSecond } = await withTopic(system, shape, async (load) => {
+    await prime(tools, load, shape)
+    return tools.produce(load)
+  })
+  // The removal of the topic's files must not overlap with the next measurement.
+  await sleep(settleMs)
+  return (recordsPerSecond * shape.bytes) / 1e6
+}
+
 /** Produces to a new topic, and fetches it all. */
 export function throughput(tools: PerformanceTools, system: System, shape: Shape): Promise<Speeds> {
   return withTopic(system, shape, async (load) => {
     const gigabytes = (load.records * load.bytes) / 1e9
-    // Kafka's followers need a second or two to begin fetching a new topic. These records reach every partition first.
-    const primer = 10 * shape.partitions
-    await tools.produce({ ...load, records: primer }, { properties: 'batch.size=1' })
+    const primer = await prime(tools, load, shape)
     const start = cpuSeconds(system)
     const { recordsPerSecond } = await tools.produce(load)
     if (!shape.flushes) await sleep(settleMs)
@@ -81,13 +101,17 @@ export function throughput(tools: PerformanceTools, system: System, shape: Shape
   })
 }
 
-/** The 99th percentile in milliseconds, at 1,000 records per second with three replicas. */
-export function latency(tools: PerformanceTools, system: System, seconds: number): Promise<number> {
-  const shape = { bytes: 256, partitions: 1, replicas: 3, records: Math.ceil(seconds * 1_000) }
-  const paced = { rate: 1_000, properties: 'linger.ms=0' }
+/** Percentiles in whole milliseconds, at 1,000 records per second with three replicas. */
+export function latency(
+  tools: PerformanceTools,
+  system: System,
+  seconds: number,
+  flushes: boolean,
+): Promise<{ readonly p50Ms: number; readonly p99Ms: number }> {
+  const shape = { bytes: 256, partitions: 1, replicas: 3, records: Math.ceil(seconds * 1_000), flushes }
   return withTopic(system, shape, async (load) => {
-    await tools.produce({ ...load, records: Math.ceil(load.records / 3) }, paced)
-    return (await tools.produce(load, paced)).p99Ms
+    await prime(tools, load, shape)
+    return tools.produce(load, { rate: 1_000, properties: 'linger.ms=0' })
   })
 }
 

@@ -28,15 +28,15 @@ export class PerformanceTools implements AsyncDisposable {
   async produce(
     { brokers, topic, records, bytes }: Load,
     { rate = -1, properties = '' } = {},
-  ): Promise<{ readonly recordsPerSecond: number; readonly p99Ms: number }> {
+  ): Promise<{ readonly recordsPerSecond: number; readonly p50Ms: number; readonly p99Ms: number }> {
     const summary = await this.#run(
       `ProducerPerformance --topic ${topic} --num-records ${records} --payload-file ${this.#payloads(bytes)} --throughput ${rate} ` +
         `--producer-props bootstrap.servers=${brokers.join(',')} acks=all ${properties}`,
     )
-    const [, sent, speed, p99] =
-      /^(\d+) records sent, ([\d.]+) records\/sec.* (\d+) ms 99th/.exec(summary) ?? []
+    const [, sent, speed, p50, p99] =
+      /^(\d+) records sent, ([\d.]+) records\/sec.* (\d+) ms 50th.* (\d+) ms 99th/.exec(summary) ?? []
     if (Number(sent) !== records) throw new Error(`not all ${records} records were acknowledged: ${summary}`)
-    return { recordsPerSecond: Number(speed), p99Ms: Number(p99) }
+    return { recordsPerSecond: Number(speed), p50Ms: Number(p50), p99Ms: Number(p99) }
   }
 
   /** @returns records a second, without the time to join the group */

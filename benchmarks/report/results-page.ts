@@ -19,6 +19,10 @@ export interface Results {
   readonly name: string
   readonly command: string
   readonly rows: readonly Verdict[]
+  /** The release that was measured, such as 0.10. */
+  readonly release?: string
+  /** Names the marker on a page that has a table for each group of rows. */
+  readonly group?: string | undefined
 }
 
 /** The rows that compare a value with another measurement. */
@@ -32,13 +36,19 @@ export function comparisons(rows: readonly Verdict[]): Verdict[] {
  * @param page - the current text; `undefined` starts a new page
  * @throws Error if the page has no markers
  */
-export function resultsPage(page: string | undefined, { name, command, rows }: Results): string {
-  const start = `<!-- ${name} -->`
+export function resultsPage(
+  page: string | undefined,
+  { name, command, rows, release, group }: Results,
+): string {
+  const start = `<!-- ${group ?? name} -->`
   const text = page ?? `# Benchmark ${name}\n\n${start}\n<!-- end -->\n`
   const between = new RegExp(`(?<=${start})[^]*?(?=<!-- end -->)`)
   if (!between.test(text)) throw new Error(`the page of ${name} needs the markers ${start} and <!-- end -->`)
-  const section = [`    ${command}`, table(rows)]
-  if (comparisons(rows).length > 0) section.push(`![Ratios of the ${name} benchmark](../plots/${name}.svg)`)
+  const section = [`    ${command}`]
+  if (release !== undefined) section.push(`Measured for release ${release}.`)
+  section.push(table(rows))
+  if (group === undefined && comparisons(rows).length > 0)
+    section.push(`![Ratios of the ${name} benchmark](../plots/${name}.svg)`)
   return text.replace(between, () => `\n\n${section.join('\n\n')}\n\n`)
 }
 

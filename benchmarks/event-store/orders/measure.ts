@@ -1,4 +1,4 @@
-/** Runs the workload on one store: `measure.ts STORE DIRECTORY`. Its result is its {@link Figures}. */
+/** Runs the workload on one store: `measure.ts STORE all|headline DIRECTORY`. Its result is its {@link Figures}. */
 import { existsSync, readFileSync } from 'node:fs'
 import { finish, inSlices, nextTurn } from '../../report/turns.ts'
 import { cpuWhenIdle } from '../../store/processor.ts'
@@ -12,7 +12,7 @@ export type Figures = Partial<
   >
 >
 
-const [kind, path = ''] = process.argv.slice(2)
+const [kind, selection, path = ''] = process.argv.slice(2)
 const [stored, coldEvents, streamLength] = [200_000, 100_000, 10]
 const customers = stored / streamLength
 const subjects = {
@@ -92,16 +92,20 @@ for (let first = 0; first < stored; first += customers) {
 }
 figures.bytes = writtenBytes() / stored
 await scan()
-figures.scan =
-  (await cost([1, 2, 3, 4], { turns: 4 }, () => subject.read(undefined, () => undefined))) / stored
-const streams = Array.from({ length: 40_000 }, () => `customer:${idOf('customer', randomBelow(customers))}`)
-figures.stream = await cost(streams, { turns: 10 }, readStream)
+if (selection === 'all') {
+  figures.scan =
+    (await cost([1, 2, 3, 4], { turns: 4 }, () => subject.read(undefined, () => undefined))) / stored
+  const streams = Array.from({ length: 40_000 }, () => `customer:${idOf('customer', randomBelow(customers))}`)
+  figures.stream = await cost(streams, { turns: 10 }, readStream)
+}
 await cost(appends(2_000), {}, append)
 figures.append1 = await cost(appends(12_000), { turns: 12 }, append)
 figures.append64 = await cost(appends(30_000), { callers: 64, turns: 8 }, append)
-figures.append1000 = await cost(appends(30_000), { callers: 1_000, turns: 8 }, append)
-figures.decide = await cost(appends(20_000), { callers: 64, turns: 8 }, decide)
-if (subject.rebuild)
-  figures.rebuild = (await cost([1], {}, () => subject.rebuild?.())) / (stored + usedOrders)
+if (selection === 'all') {
+  figures.append1000 = await cost(appends(30_000), { callers: 1_000, turns: 8 }, append)
+  figures.decide = await cost(appends(20_000), { callers: 64, turns: 8 }, decide)
+  if (subject.rebuild)
+    figures.rebuild = (await cost([1], {}, () => subject.rebuild?.())) / (stored + usedOrders)
+}
 await subject.close()
 finish(figures)

@@ -28,7 +28,7 @@ export const orders: Benchmark = async function* ({ runs }) {
   const results = await repeated(runs, () =>
     measure<Figures>(
       'measure.ts',
-      kinds.map((kind) => ({ args: [kind] })),
+      kinds.map((kind) => ({ args: [kind, 'all'] })),
     ),
   )
   const peer = 'node:sqlite'
@@ -42,10 +42,19 @@ export const orders: Benchmark = async function* ({ runs }) {
     yield { row, unit, peer: "UmaDB's server", ...figuresOf(results, key, 2) }
 }
 
+/** The README's rows: the appends of 1 and of 64 callers. */
+export const appendsBesideSqlite: Benchmark = async function* ({ runs }) {
+  const sides = ['one node', 'sqlite'].map((kind) => ({ args: [kind, 'headline'] }))
+  const results = await repeated(runs, () => measure<Figures>('measure.ts', sides))
+  for (const [key, row] of rows)
+    if (key === 'append1' || key === 'append64')
+      yield { row, unit, peer: 'node:sqlite', ...figuresOf(results, key) }
+}
+
 /** The same workload, and one on three nodes, beside the installed checkout `release`. */
 export const ordersBesideRelease: Benchmark = async function* ({ runs, release: checkout }) {
   const promise = { unit, peer: 'the other checkout', target: 1.1, promise: 'at most' } as const
-  const args = ['one node']
+  const args = ['one node', 'all']
   const results = await repeated(runs, () => measure<Figures>('measure.ts', [{ args }, { args, checkout }]))
   for (const [key, row] of rows) yield { ...promise, row, ...figuresOf(results, key) }
   const onThree = await repeated(runs, () =>

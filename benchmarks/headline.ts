@@ -1,0 +1,27 @@
+/**
+ * The shapes that the README shows, each beside its peer. `--only` selects a group. `--seconds` scales the phases that last a fixed
+ * time, and the sizes of `produce`. docs/performance/headline.md has the methods.
+ */
+import { appendsBesidePostgresql } from './event-store/emmett.ts'
+import { appendsBesideSqlite } from './event-store/orders/rows.ts'
+import { latencyRows, produceRows } from './headline/brokers.ts'
+import { failoverRows } from './headline/failover.ts'
+import { loadRows, memoryRows } from './headline/tables.ts'
+import { headlineCommits } from './quorum.ts'
+import type { Benchmark } from './table.ts'
+
+const groups: Readonly<Record<string, Benchmark>> = {
+  raft: headlineCommits,
+  failover: failoverRows,
+  memory: memoryRows,
+  rows: loadRows,
+  events: appendsBesideSqlite,
+  postgresql: appendsBesidePostgresql,
+  produce: produceRows,
+  latency: latencyRows,
+}
+
+/** The values of `--only`. */
+export const parts = Object.keys(groups)
+
+export const benchmark: Benchmark = (options) => groups[options.only!]!(options)
