@@ -2,6 +2,7 @@
 import t from 'tap'
 import type { DescribedPartition } from '../../src/index.ts'
 import { logComparison } from '../../src/state/comparison.ts'
+import { OfflineDirectory } from '../../src/state/offline-directory.ts'
 import { TestCluster } from './cluster.ts'
 
 t.test('of new topics whose names collide, the first is created', async (t) => {
@@ -330,6 +331,20 @@ t.test('a replica in doubt is not elected, even if its broker reports it as onli
   assign(cluster, 2, 'directory 2')
   cluster.beat(2)
   t.same([cluster.partition('a').leader, waitingIn(cluster)?.brokers], [-1, [1, 3]])
+})
+
+t.test('a repaired replica with a discarded write is not elected after a late report', async (t) => {
+  const cluster = new TestCluster({ haveStorage: true })
+  cluster.create('a', [[1, 2]])
+  assign(cluster, 2, OfflineDirectory.damaged)
+  cluster.sync('a', 0, [1, 2])
+  const { topicId, isr } = cluster.partition('a')
+  t.ok(isr.includes(2), 'the new copy has joined the ISR')
+  const broker = { brokerId: 2, brokerEpoch: cluster.image.brokers.get(2)!.brokerEpoch }
+  cluster.run('doubtReplicas', { ...broker, partitions: [{ topicId, partitionId: 0 }] })
+  assign(cluster, 2, 'directory 2')
+  cluster.beat(1, { wantFence: true })
+  t.equal(cluster.partition('a').leader, -1)
 })
 
 t.test('an unregistered broker is not eligible, and an unclean election skips epochs', async (t) => {

@@ -51,7 +51,7 @@ export const assignReplicasToDirectories = ({ partitionsInTurn }: Settings) =>
         topics,
         ({ id, topicId }, partition: Named) => ({
           ...partition,
-          ...assign(tx, rulesOf, { brokerId, directory: id, topicId, ...partition }),
+          ...assignReplica(tx, rulesOf, { brokerId, directory: id, topicId, ...partition }),
         }),
       )
       if (assigned instanceof Again) return assigned
@@ -71,7 +71,8 @@ interface Named {
   readonly partitionIndex: number
 }
 
-function assign(
+/** Does the work of `assignReplicasToDirectories` for one replica. */
+export function assignReplica(
   tx: Cluster,
   rulesOf: RulesByTopic,
   {

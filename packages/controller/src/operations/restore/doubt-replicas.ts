@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
+import { assignReplica } from '../partitions/assign-replicas-to-directories.ts'
 import { changePartition } from '../partitions/change-partition.ts'
 import { rulesByTopic, type TopicRules } from '../partitions/rules.ts'
 
@@ -36,7 +37,11 @@ export const doubtReplicas = command(
     for (const { topicId, partitionId } of partitions) {
       const partition = tx.partitions.get([topicId, partitionId])
       if (partition?.replicas.includes(brokerId) !== true) continue
-      if (!outOfService.has(replicaDirectory(partition, brokerId)))
+      const directory = replicaDirectory(partition, brokerId)
+      // Its repair has ended, so the previous process's report that it is online can still arrive.
+      if (directory === OfflineDirectory.damaged && partition.isr.includes(brokerId))
+        assignReplica(tx, rulesOf, { brokerId, directory, topicId, partitionIndex: partitionId })
+      else if (!outOfService.has(directory))
         moveReplica(tx, partition, { brokerId, directory: OfflineDirectory.inDoubt }, rulesOf(topicId))
     }
     return undefined
