@@ -347,6 +347,23 @@ t.test('a repaired replica with a discarded write is not elected after a late re
   t.equal(cluster.partition('a').leader, -1)
 })
 
+t.test('a delayed request does not add a damaged replica with a discarded write to the ISR', async (t) => {
+  const cluster = new TestCluster({ haveStorage: true })
+  cluster.create('a', [[1, 2]])
+  assign(cluster, 2, OfflineDirectory.damaged)
+  const { topicId, leaderEpoch, partitionEpoch } = cluster.partition('a')
+  const broker = (brokerId: number) => ({
+    brokerId,
+    brokerEpoch: cluster.image.brokers.get(brokerId)!.brokerEpoch,
+  })
+  cluster.run('doubtReplicas', { ...broker(2), partitions: [{ topicId, partitionId: 0 }] })
+  const partitions = [
+    { partitionIndex: 0, leaderEpoch, partitionEpoch, newIsrWithEpochs: [1, 2].map(broker) },
+  ]
+  cluster.run('alterPartition', { ...broker(1), topics: [{ topicId, partitions }] })
+  t.same(cluster.partition('a').isr, [1])
+})
+
 t.test('an unregistered broker is not eligible, and an unclean election skips epochs', async (t) => {
   const cluster = afterPowerCut()
   for (const brokerId of [1, 2]) cluster.run('unregisterBroker', { brokerId })

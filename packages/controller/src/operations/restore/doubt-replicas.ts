@@ -7,12 +7,6 @@ import { assignReplica } from '../partitions/assign-replicas-to-directories.ts'
 import { changePartition } from '../partitions/change-partition.ts'
 import { rulesByTopic, type TopicRules } from '../partitions/rules.ts'
 
-/** These replicas are not elected without a comparison anyway. */
-const outOfService: ReadonlySet<string | undefined> = new Set([
-  OfflineDirectory.damaged,
-  OfflineDirectory.held,
-])
-
 /**
  * Records that a broker has discarded an incomplete write to these replicas, which may have been acknowledged. They are not elected
  * until they have caught up with a leader, or `reportLogEnds` has compared them. Unknown partitions are ignored.
@@ -38,10 +32,11 @@ export const doubtReplicas = command(
       const partition = tx.partitions.get([topicId, partitionId])
       if (partition?.replicas.includes(brokerId) !== true) continue
       const directory = replicaDirectory(partition, brokerId)
-      // Its repair has ended, so the previous process's report that it is online can still arrive.
-      if (directory === OfflineDirectory.damaged && partition.isr.includes(brokerId))
+      // Its new copy may have caught up, and the previous process's report that it is online can still arrive.
+      if (directory === OfflineDirectory.damaged)
         assignReplica(tx, rulesOf, { brokerId, directory, topicId, partitionIndex: partitionId })
-      else if (!outOfService.has(directory))
+      // A held replica is not elected without a comparison anyway.
+      else if (directory !== OfflineDirectory.held)
         moveReplica(tx, partition, { brokerId, directory: OfflineDirectory.inDoubt }, rulesOf(topicId))
     }
     return undefined
