@@ -18,7 +18,8 @@ interface Group {
  * Group commit for the logs of one root database: the writes of one tick share a batch.
  *
  * Separate batches would cost a sync each, and each would have to wait for the outcome of the others. Overlapping writes
- * resolve together, so busy logs soon write in the same tick. No write waits longer, because the caller may close the database.
+ * resolve together, so logs that write again at once do so in the same tick. No write waits longer, because the caller may
+ * close the database.
  */
 export class SharedBatches {
   readonly #root: LogDatabase
