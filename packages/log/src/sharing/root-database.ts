@@ -1,17 +1,14 @@
-import { readdir } from 'node:fs/promises'
-import { systemClock } from '@quorate/base'
+import { errorCode, systemClock } from '@quorate/base'
 import { within } from '@quorate/base/internal'
 import { writeSynced } from '../database.ts'
 import type { LogDatabase, Operation } from '../database.ts'
 import { LogError } from '../errors.ts'
-import { beyondAll } from '../format/keys.ts'
+import { isUnobserved } from './level.ts'
 import type { Level } from './level.ts'
+import { replaceWriteAheadLog } from './replace-write-ahead-log.ts'
 import { SharedBatches } from './shared-batches.ts'
 
-/** LevelDB drops a request to flush if it groups that request with a concurrent write of the application. */
-const maxFlushAttempts = 64
-
-/** Milliseconds that a write waits for the concurrent ones while none ends. A caller's wrapper may hold one back, or make it wait for this write. */
+/** Milliseconds that a write waits for the concurrent ones while none ends, if the caller's code may hold one back or make it wait for this write. */
 const maxWaitMs = 250
 
 const roots = new WeakMap<object, RootDatabase>()
@@ -43,6 +40,8 @@ export class RootDatabase {
   readonly #level: Level
   readonly #batches: SharedBatches
   #inFlight = 0
+  /** The writes in flight that pass through the caller's code. LevelDB ends every other one, however late. */
+  #observed = 0
   /** Resolves when every write that has started has ended, and its failure is counted. */
   #ended: Promise<void> = Promise.resolve()
   #successes = 0
@@ -77,11 +76,17 @@ export class RootDatabase {
 
   async #write(database: LogDatabase, operations: Operation[]): Promise<void> {
     if (this.#repaired < this.#failures) await this.#repair()
+    const isObserved = !isUnobserved(database, this.#level)
     const writing = writeSynced(database, operations)
     const ended = writing.then(this.#succeeded, this.#failed)
     this.#ended = this.#inFlight === 0 ? ended : this.#ended.then(() => ended)
     this.#inFlight += 1
-    await writing
+    if (isObserved) this.#observed += 1
+    try {
+      await writing
+    } finally {
+      if (isObserved) this.#observed -= 1
+    }
     // The threads report in any order, so a write that is still in flight may have failed before this one.
     if (this.#inFlight > 0) await this.#awaitOthers()
     if (this.#repaired === this.#failures) return
@@ -89,14 +94,17 @@ export class RootDatabase {
     await this.#repair()
   }
 
+  /** Waits until the writes in flight have ended, or until a new failure is counted, whose flush makes the caller's write durable. */
   async #awaitOthers(): Promise<void> {
     const ended = this.#ended
-    for (let seen = -1; seen < this.#successes;) {
-      seen = this.#successes
+    const failures = this.#failures
+    while (this.#failures === failures) {
+      if (this.#observed === 0) return ended
+      const successes = this.#successes
       if ((await within(systemClock, maxWaitMs, ended, true)) !== true) return
+      // Taking a stalled write for failed is safe, and costs a flush.
+      if (this.#successes === successes && this.#failures === failures) this.#failures += 1
     }
-    // Taking a stalled write for failed is safe, and costs a flush.
-    this.#failures += 1
   }
 
   readonly #succeeded = (): void => {
@@ -104,9 +112,10 @@ export class RootDatabase {
     this.#inFlight -= 1
   }
 
-  readonly #failed = (): void => {
+  readonly #failed = (error: unknown): void => {
     this.#inFlight -= 1
-    this.#failures += 1
+    // A hook rejects a batch before LevelDB gets it.
+    if (errorCode(error) !== 'LEVEL_HOOK_ERROR') this.#failures += 1
   }
 
   async #repair(): Promise<void> {
@@ -123,20 +132,7 @@ export class RootDatabase {
 
   async #flush(): Promise<void> {
     const failures = this.#failures
-    const suspects = await this.#writeAheadLogs()
-    for (let attempt = 0; attempt < maxFlushAttempts; attempt += 1) {
-      await this.#level.compactRange!(beyondAll, beyondAll, { keyEncoding: 'view' })
-      // A compaction reports no errors. LevelDB deletes a write-ahead log once its contents are durable in a table.
-      if ((await this.#writeAheadLogs()).some((file) => suspects.includes(file))) continue
-      this.#repaired = Math.max(this.#repaired, failures)
-      return
-    }
-    throw new Error(`LevelDB did not replace its write-ahead log ${suspects.join(', ')}`)
-  }
-
-  async #writeAheadLogs(): Promise<string[]> {
-    const { location } = this.#level
-    if (typeof location !== 'string') return []
-    return (await readdir(location)).filter((file) => /^\d+\.log$/.test(file))
+    await replaceWriteAheadLog(this.#level)
+    this.#repaired = Math.max(this.#repaired, failures)
   }
 }
