@@ -1,5 +1,6 @@
 import {
   archive,
+  archiveJump,
   archiveLineages,
   archiveOverlap,
   archiveSpans,
@@ -14,3 +15,4 @@ testFixture('archive-lineages', archiveLineages)
 testFixture('forked-archive', forkedArchive)
 testFixture('archive-overlap', archiveOverlap)
 testFixture('archive-spans', archiveSpans)
+testFixture('archive-jump', archiveJump)

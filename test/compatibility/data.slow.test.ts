@@ -2,9 +2,11 @@ import { abandonedStop } from './data/abandoned-stop.ts'
 import { abstention } from './data/abstention.ts'
 import { addresses } from './data/addresses.ts'
 import { replicasInDoubt } from './data/doubt.ts'
+import { firstLoad } from './data/first-load.ts'
 import { fleets } from './data/fleets.ts'
 import { log, logSet, mergedLogs, raft } from './data/logs.ts'
 import { node } from './data/node.ts'
+import { packedTypes } from './data/packed-types.ts'
 import { partitions } from './data/partitions.ts'
 import { retargetedReassignment } from './data/reassignment.ts'
 import { awaitedResumePoint } from './data/resume-point.ts'
@@ -32,3 +34,5 @@ testFixture('abstention', abstention)
 testFixture('abandoned-stop', abandonedStop)
 testFixture('awaited-resume-point', awaitedResumePoint)
 testFixture('retargeted-reassignment', retargetedReassignment)
+testFixture('packed-types', packedTypes)
+testFixture('first-load', firstLoad)

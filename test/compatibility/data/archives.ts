@@ -4,6 +4,7 @@ import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { errorCode, silentLogger } from '@quorate/base'
 import {
+  advanceStore,
   type ArchiveAccess,
   type ArchiveLineage,
   type ArchiveSource,
@@ -319,4 +320,39 @@ export async function readSpans(place: Place, path: string): Promise<unknown> {
 export const archiveSpans: Fixture = {
   write: (path) => writeSpans(() => ({ path: join(path, 'store') }), path),
   read: (path) => readSpans(() => ({ path: join(path, 'store') }), path),
+}
+
+/** A store has written without its archive, and its offsets have then jumped. Only the exit of its first lineage shows those writes. */
+export const archiveJump: Fixture = {
+  async write(path) {
+    const place = () => ({ path: join(path, 'store') })
+    await archiveUser(place, plain(path), 'ann', 0)
+    const unarchived = { ...place(), ...onDay(0.1), logger: silentLogger }
+    {
+      await using store = await openStore(shop, unarchived)
+      await addUser(store, 'unarchived')
+    }
+    await advanceStore(shop, unarchived)
+    await archiveUser(place, plain(path), 'bob', 0.2)
+  },
+  async read(path) {
+    const access = plain(path)
+    const lineages = await describeArchive(access)
+    const [first, second] = lineages.map(({ id }) => ({ ...access, lineage: id }))
+    const warnings: unknown[] = []
+    const logger = { ...silentLogger, warn: ({ code }: { code?: string }) => void warnings.push(code) }
+    await using store = await restoreStore(shop, first!, {
+      path: join(path, 'first'),
+      ...onDay(readingDay),
+      logger,
+    })
+    assert.deepEqual(warnings, ['STORE_ARCHIVE_GAP'])
+    const contents = {
+      lineages,
+      first: await contentsOf(store),
+      second: await restore(join(path, 'second'), second!),
+    }
+    await continueLineage(path, access)
+    return contents
+  },
 }

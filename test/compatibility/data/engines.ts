@@ -1,10 +1,13 @@
+import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Ordering } from '@quorate/store'
 import { etcd as etcdLog } from '@quorate/store-etcd'
 import { postgresql as postgresqlLog, schema } from '@quorate/store-postgresql'
 import { startEtcd } from '@quorate/testkit/etcd'
 import { startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
+import { sharedStoreId } from '../../../packages/store/src/backends/shared/shared-ordering.ts'
 import { readSpans, writeSpans } from './archives.ts'
 import { readDiskTables, writeDiskTables } from './disk-tables.ts'
 import type { Fixture } from './fixture.ts'
@@ -74,7 +77,8 @@ export const postgresqlSpans: Fixture = onPostgresql(
   (pool, path) => readSpans(() => indexed(pool, path), path),
 )
 
-export const etcd: Fixture = {
+/** A fixture whose keys are in `keys.json`. */
+const onEtcd = (read: (options: { log: Ordering }) => Promise<unknown>): Fixture => ({
   async write(path) {
     await using server = await startEtcd()
     await writeStore({ log: etcdLog({ endpoints: server.endpoints, name }) })
@@ -90,6 +94,21 @@ export const etcd: Fixture = {
     await using server = await startEtcd()
     for (const pair of JSON.parse(readFileSync(join(path, 'keys.json'), 'utf8')).kvs)
       await server.ask('kv/put', pair)
-    return await readStore({ log: etcdLog({ endpoints: server.endpoints, name }) })
+    return await read({ log: etcdLog({ endpoints: server.endpoints, name }) })
   },
+})
+
+export const etcd: Fixture = onEtcd(readStore)
+
+/** A process that cannot find the recorded id gives the log a new one. */
+async function readId({ log }: { log: Ordering }): Promise<string> {
+  await readStore({ log })
+  return sharedStoreId(log) ?? assert.fail('the log has no id')
 }
+
+export const postgresqlId: Fixture = onPostgresql(
+  (pool) => writeStore({ log: postgresqlLog({ pool, name }) }),
+  (pool) => readId({ log: postgresqlLog({ pool, name }) }),
+)
+
+export const etcdId: Fixture = onEtcd(readId)

@@ -6,6 +6,7 @@ import { abstention } from './abstention.ts'
 import { addresses } from './addresses.ts'
 import {
   archive,
+  archiveJump,
   archiveLineages,
   archiveOverlap,
   archiveSpans,
@@ -18,14 +19,24 @@ import { consumers } from './consumers.ts'
 import { coveringIndex } from './covering-index.ts'
 import { diskTables } from './disk-tables.ts'
 import { replicasInDoubt } from './doubt.ts'
-import { etcd, postgresql, postgresqlDiskTables, postgresqlHistory, postgresqlSpans } from './engines.ts'
+import {
+  etcd,
+  etcdId,
+  postgresql,
+  postgresqlDiskTables,
+  postgresqlHistory,
+  postgresqlId,
+  postgresqlSpans,
+} from './engines.ts'
 import { keptOutcomes, keptTags, overtakenConsumers, residue, sweeps } from './erasures.ts'
 import { eventLines } from './event-lines.ts'
 import { toJson } from './fixture.ts'
+import { firstLoad } from './first-load.ts'
 import { fleets } from './fleets.ts'
 import { continuedIndex, history, historyBackup } from './histories.ts'
 import { log, logSet, mergedLogs, raft } from './logs.ts'
 import { node } from './node.ts'
+import { packedTypes } from './packed-types.ts'
 import { partitions } from './partitions.ts'
 import { retargetedReassignment } from './reassignment.ts'
 import { awaitedResumePoint } from './resume-point.ts'
@@ -87,6 +98,11 @@ const fixtures = {
   'postgresql-spans': postgresqlSpans,
   'awaited-resume-point': awaitedResumePoint,
   'retargeted-reassignment': retargetedReassignment,
+  'archive-jump': archiveJump,
+  'packed-types': packedTypes,
+  'first-load': firstLoad,
+  'postgresql-id': postgresqlId,
+  'etcd-id': etcdId,
 }
 
 for (const [name, fixture] of Object.entries(fixtures)) {
