@@ -4,6 +4,7 @@ import { findEtcd, notInstalled, startEtcd } from '@quorate/testkit/etcd'
 import t from 'tap'
 import { failedReadsOn } from '../../store/test/programs/failed-reads.ts'
 import { type Database, idOf, storeIdsOn } from '../../store/test/programs/store-id.ts'
+import { takingTurnsOn } from '../../store/test/programs/taking-turns.ts'
 import { etcd } from '../src/index.ts'
 import { addUsers } from './support/users.ts'
 
@@ -22,6 +23,7 @@ else {
     },
   }
   storeIdsOn(database)
+  takingTurnsOn((name) => database.logOf(name))
 
   failedReadsOn(async (listen) => {
     const proxy = await startProxy({ host: '127.0.0.1', port: Number(endpoints[0]?.split(':')[1]) })

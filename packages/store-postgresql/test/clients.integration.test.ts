@@ -5,6 +5,7 @@ import { Pool } from 'pg'
 import t from 'tap'
 import { failedReadsOn } from '../../store/test/programs/failed-reads.ts'
 import { type Database, idOf, storeIdsOn } from '../../store/test/programs/store-id.ts'
+import { takingTurnsOn } from '../../store/test/programs/taking-turns.ts'
 import { postgresql } from '../src/index.ts'
 
 if (findPostgresql() === undefined) t.pass('skipped', { skip: notInstalled })
@@ -28,6 +29,7 @@ else {
     deleteLog,
   }
   storeIdsOn(database)
+  takingTurnsOn((name) => database.logOf(name))
 
   failedReadsOn(async (listen) => {
     const proxy = await startProxy({ path: `${server.connection.host}/.s.PGSQL.5432` })

@@ -23,9 +23,22 @@ export function batchBytes(limits: {
   return Math.min(limits.maxBatchBytes ?? 1_048_576, Math.floor(payloadBytes(limits.maxFrameBytes) / 2))
 }
 
+/** The key under which the ordering of a shared log states the largest batch that fits an entry. */
+export const maxAppendBytes: unique symbol = Symbol('maxAppendBytes')
+
+/** The bytes of the largest batch that `ordering` appends. */
+export function appendBytes(ordering: object): number {
+  return (Reflect.get(ordering, maxAppendBytes) as number | undefined) ?? Infinity
+}
+
 /** STORE_INPUT_TOO_LARGE */
-export function inputTooLarge(what: string, bytes: number, maxBytes: number): StoreError {
-  const message = `${what} has ${bytes} bytes, and the transport's maxFrameBytes allows ${maxBytes}; nothing was executed`
+export function inputTooLarge(
+  what: string,
+  bytes: number,
+  maxBytes: number,
+  limit: string = "the transport's maxFrameBytes",
+): StoreError {
+  const message = `${what} has ${bytes} bytes, and ${limit} allows ${maxBytes}; nothing was executed`
   return new StoreError('STORE_INPUT_TOO_LARGE', message, { bytes })
 }
 

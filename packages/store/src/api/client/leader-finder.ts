@@ -32,7 +32,7 @@ interface Question {
   isPending: boolean
 }
 
-/** Finds the leader by asking the nodes in turn. */
+/** Finds the leader by asking the nodes in turn. A node that would replace the leader counts only once every node has been asked. */
 export class LeaderFinder<Place> {
   readonly #options: LeaderFinderOptions<Place>
   readonly #closed = new AbortController()
@@ -83,10 +83,13 @@ export class LeaderFinder<Place> {
         question.isPending = false
         if (this.#questions.get(place) === question) this.#questions.delete(place)
       })
+      // A client that used each such node in turn would always depose the one that has just taken over for it.
+      const mayTakeOver = places.length === 1 || turns >= places.length
       // A node that fails is skipped, and the caller's deadline reports that no leader was found. A late response still counts,
       // because on a slow link every one is late.
       const taken = response.then(
-        (leader) => take(leader, askedMs, previous?.isPending === true),
+        (leader) =>
+          take(leader?.takesOver && !mayTakeOver ? undefined : leader, askedMs, previous?.isPending === true),
         () => undefined,
       )
       if (waits) await within(clock, answerTimeoutMs, taken)

@@ -2,8 +2,9 @@ import { type Closers } from '@quorate/base'
 import { tcp } from '@quorate/transport-tcp'
 import { answerClient } from '../../backends/raft/client-requests.ts'
 import { openLink } from '../../backends/raft/link.ts'
-import { sharedStoreId } from '../../backends/shared/shared-ordering.ts'
+import { sharedStoreId, turnsOf } from '../../backends/shared/shared-ordering.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
+import { termOf } from '../../protocol/messages/command-messages.ts'
 import { asksForStore, encodeLocated } from '../../protocol/messages/leader-message.ts'
 import { encodeMembersReply } from '../../protocol/messages/members-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
@@ -33,6 +34,7 @@ export async function serveClients(
     parts,
   )
   const { ordering } = node.parts
+  const turns = turnsOf(ordering)
   const identity = kind === 'alone' ? await readIdentity(layoutOf(options.path).identity) : undefined
   const id = (): string | undefined => identity?.directoryId ?? sharedStoreId(ordering)
   return () =>
@@ -42,10 +44,13 @@ export async function serveClients(
         const leadership = node.leadership ?? { term: 0, leaderId: undefined, isOwn: false }
         const leader = {
           ...leadership,
+          takesOver: turns?.takesOver === true,
           maxFrameBytes: ordering.maxFrameBytes,
           ask: ordering.ask.bind(ordering),
         }
+        const endsTurn = turns !== undefined && leadership.isOwn && termOf(message) === leadership.term
         const response = (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker)
+        if (endsTurn) return response.finally(() => turns.endTurn())
         return id() !== undefined && asksForStore(message)
           ? encodeLocated(message, await response, {
               storeId: id(),

@@ -10,7 +10,7 @@ import {
   encodeRequests,
   handedOn,
 } from '../../protocol/messages/command-messages.ts'
-import { encodeLeader } from '../../protocol/messages/leader-message.ts'
+import { asksForTakeover, encodeLeader } from '../../protocol/messages/leader-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
 
@@ -20,6 +20,8 @@ export interface LeaderAccess {
   readonly leaderId: number | undefined
   /** Whether it is this node. */
   readonly isOwn: boolean
+  /** Whether `ask` would make this node replace the leader. */
+  readonly takesOver?: boolean
   /** The frame limit of `ask`. */
   readonly maxFrameBytes: number | undefined
   readonly ask: (leaderId: number, message: Uint8Array) => Promise<Uint8Array>
@@ -41,8 +43,12 @@ export function answerClient(
   const { term, leaderId, isOwn } = leader
   if (address === undefined) return undefined
   switch (message[0]) {
-    case messageType.leader:
-      return Promise.resolve(encodeLeader(leaderId === undefined ? undefined : { term, leaderId, address }))
+    case messageType.leader: {
+      const takesOver = (leader.takesOver && asksForTakeover(message)) || undefined
+      return Promise.resolve(
+        encodeLeader(leaderId === undefined ? undefined : { term, leaderId, address, takesOver }),
+      )
+    }
     case messageType.read:
     case messageType.view:
     case messageType.status:

@@ -33,6 +33,8 @@ const recipientMark = '\0'
 
 /** Forwards commands to the leader, and receives the commands that other nodes forward. */
 export class LeaderLink {
+  /** The last request did not reach its leader. */
+  isBroken = false
   readonly #options: LeaderLinkOptions
   #server: RpcServer | undefined
   #client: RpcClient | undefined
@@ -77,7 +79,7 @@ export class LeaderLink {
   }
 
   /** Sends `message` to node `leaderId` at `address`, at most once. @throws if that node sent no response */
-  ask(leaderId: number, address: Address, message: Uint8Array): Promise<Uint8Array> {
+  async ask(leaderId: number, address: Address, message: Uint8Array): Promise<Uint8Array> {
     const { store, transport, clock, random, logger, timeoutMs } = this.#options
     if (this.#client?.address !== address) {
       // The leader changed, so responses from the previous one no longer matter.
@@ -92,7 +94,17 @@ export class LeaderLink {
         requestTimeoutMs: timeoutMs,
       })
     }
-    return this.#client.request(executeApi, { clusterId: recipient(store, leaderId), message })
+    try {
+      const response = await this.#client.request(executeApi, {
+        clusterId: recipient(store, leaderId),
+        message,
+      })
+      this.isBroken = false
+      return response
+    } catch (error) {
+      this.isBroken = isUnreachable(error)
+      throw error
+    }
   }
 
   async close(): Promise<void> {

@@ -2,6 +2,7 @@ import { type Cancel, limitRepeats, type Logger, raceSignal, sleep } from '@quor
 import { within } from '@quorate/base/internal'
 import { type Address, TransportError } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
+import { maxAppendBytes } from '../../protocol/frame-limit.ts'
 import { asksForStore, encodeLeader, encodeLocated } from '../../protocol/messages/leader-message.ts'
 import { decodeReadiness, encodeOriginQuestion } from '../../protocol/messages/status-message.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
@@ -16,7 +17,8 @@ import type {
   ReleaseFeature,
 } from '../../protocol/ordering.ts'
 import { BatchQueue } from './batch-queue.ts'
-import type { EntryContent, Leader } from './entry-codec.ts'
+import { ClientTurn } from './client-turn.ts'
+import { batchOverhead, type EntryContent, type Leader } from './entry-codec.ts'
 import { isGuestEntryId } from './entry-id.ts'
 import { isUnreachable, isWrongNode, LeaderLink } from './leader-link.ts'
 import { findMark, LeaderProof } from './leader-proof.ts'
@@ -74,6 +76,19 @@ export function sharedStoreId(ordering: Ordering): string | undefined {
   return ordering instanceof SharedOrdering ? ordering.storeId : undefined
 }
 
+/** What a client listener needs of a shared log, whose nodes take turns as the leader if they cannot reach each other. */
+interface Turns {
+  /** Whether a command would make this node replace the leader, instead of forwarding it. */
+  readonly takesOver: boolean
+  /** This node has responded to a client's command as the leader. */
+  endTurn(): void
+}
+
+/** Undefined unless `ordering` has a shared log. */
+export function turnsOf(ordering: Ordering): Turns | undefined {
+  return ordering instanceof SharedOrdering ? ordering : undefined
+}
+
 class SharedOrdering implements Ordering {
   readonly nodeId: number
   readonly maxFrameBytes: number | undefined
@@ -85,6 +100,7 @@ class SharedOrdering implements Ordering {
   readonly #link: LeaderLink
   readonly #proof: LeaderProof
   readonly #pauses: LeaderPauses
+  readonly #turn: ClientTurn
   readonly #snapshots: SnapshotTaker
   readonly #probe: ReleaseProbe
   readonly #closed = new AbortController()
@@ -136,6 +152,7 @@ class SharedOrdering implements Ordering {
       onOtherLog: () => this.#leaveOriginal(),
     })
     this.#pauses = new LeaderPauses(clock)
+    this.#turn = new ClientTurn(clock)
     this.#snapshots = new SnapshotTaker(settings.snapshotIntervalBytes)
     this.#probe = new ReleaseProbe(clock, () => this.#claim())
     ;({ promise: this.failed, resolve: this.#fail } = Promise.withResolvers<Error>())
@@ -148,10 +165,18 @@ class SharedOrdering implements Ordering {
     return Math.floor((this.#log.maxEntryBytes - entryOverhead) / 4)
   }
 
+  get [maxAppendBytes](): number {
+    return this.#log.maxEntryBytes - entryOverhead - batchOverhead
+  }
+
   get storeId(): string | undefined {
     const { storeId } = this.#log
     // A log that was written for release 0.9 may use this name for a field of its own.
     return typeof storeId === 'string' ? storeId : undefined
+  }
+
+  get takesOver(): boolean {
+    return !this.#leads && (this.#told?.address === undefined || this.#link.isBroken)
   }
 
   get retainsHistory(): true | string {
@@ -205,7 +230,7 @@ class SharedOrdering implements Ordering {
   }
 
   append(bytes: Uint8Array): boolean {
-    if (!this.#leads || bytes.length + entryOverhead > this.#log.maxEntryBytes) return false
+    if (!this.#leads || bytes.length > this[maxAppendBytes]) return false
     if (!this.#queue.add(bytes)) return false
     this.#work()
     return true
@@ -237,9 +262,18 @@ class SharedOrdering implements Ordering {
     } catch (error) {
       // A node that has a command and cannot reach the leader takes over.
       const isAway = isUnreachable(error) && !this.#proof.isBlocked
-      if (reader.leader === leader && request[0] !== messageType.audit && isAway) this.#claim()
+      const yields =
+        request[0] === messageType.audit || (request[0] === messageType.onBehalf && this.#turn.isRunning)
+      if (reader.leader === leader && isAway && !yields) this.#claim()
       throw error
     }
+  }
+
+  /** A command that writes nothing leaves no entry, so a heartbeat tells the other nodes. */
+  endTurn(): void {
+    if (!this.#leads || !this.#turn.isRunning) return
+    this.#isHeartbeatDue = true
+    this.#work()
   }
 
   serve(answer: (request: Uint8Array) => Promise<Uint8Array>): void {
@@ -393,6 +427,7 @@ class SharedOrdering implements Ordering {
     // A mark does not show that the leader is running.
     if (isGuestEntryId(name.id) && batches.length === 0) return
     this.#heardMs = this.#settings.clock.now()
+    this.#turn.onEntry(this.#told, leader)
     if (leader !== undefined) this.#probe.leaderChanged(leader, isOwn)
     if (isOwn) {
       this.#queue.drop(leader === undefined ? batches.length : Infinity)

@@ -11,8 +11,8 @@ import { hashBytes } from './receipts.ts'
 const commandOverheadBytes = 64
 
 /**
- * Keeps each batch within one frame. Records and tags can be split, but the rest of a transaction must fit its last batch: results,
- * metadata, receipts and announcements. A batch therefore ends when that rest has taken a sixteenth of a frame, and one command may
+ * Keeps each batch within one frame, and within one entry of a shared log. Records and tags can be split, but the rest of a transaction must fit its last batch: results,
+ * metadata, receipts and announcements. A batch therefore ends when that rest has taken a sixteenth of a frame or half an entry, and one command may
  * take what remains.
  */
 export class BatchRoom {
@@ -20,12 +20,18 @@ export class BatchRoom {
   readonly #payloadBytes: number
   readonly #sharedBytes: number
   readonly #ownBytes: number
+  readonly #isLimitedByEntry: boolean
 
-  constructor(limits: ExecutorLimits) {
+  /** @param entryBytes - the largest batch that the log accepts */
+  constructor(limits: ExecutorLimits, entryBytes: number) {
+    const frameBytes = payloadBytes(limits.maxFrameBytes)
+    const sixteenth = Math.floor(frameBytes / 16)
+    const ownOfFrame = 15 * sixteenth - batchOverheadBytes
     this.#limits = limits
-    this.#payloadBytes = payloadBytes(limits.maxFrameBytes)
-    this.#sharedBytes = Math.floor(this.#payloadBytes / 16)
-    this.#ownBytes = 15 * this.#sharedBytes - 2 * batchOverheadBytes - commandOverheadBytes
+    this.#payloadBytes = Math.min(frameBytes, entryBytes)
+    this.#sharedBytes = Math.min(sixteenth, entryBytes / 2)
+    this.#ownBytes = Math.min(ownOfFrame, entryBytes) - batchOverheadBytes - commandOverheadBytes
+    this.#isLimitedByEntry = entryBytes < ownOfFrame
   }
 
   /** Bytes of records and tags in one batch. */
@@ -66,7 +72,8 @@ export class BatchRoom {
 
   /** STORE_INPUT_TOO_LARGE, if a definition or a mark of `bytes` fits no batch. */
   refusalOf(what: string, bytes: number): StoreError | undefined {
-    return bytes > this.#ownBytes ? inputTooLarge(what, bytes, this.#ownBytes) : undefined
+    const limit = this.#isLimitedByEntry ? "the shared log's maxEntryBytes" : undefined
+    return bytes > this.#ownBytes ? inputTooLarge(what, bytes, this.#ownBytes, limit) : undefined
   }
 }
 

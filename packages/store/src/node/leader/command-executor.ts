@@ -34,6 +34,7 @@ import type { Folded } from '../replica/folded.ts'
 import type { OwnBatch } from '../replica/replica.ts'
 import { type Piece, piecesOf } from '../../protocol/batch-pieces.ts'
 import { CallContext } from './call-context.ts'
+import { appendBytes } from '../../protocol/frame-limit.ts'
 import { BatchRoom } from './batch-room.ts'
 import { emptyBatch, type ExecutedBatch } from './executed-batch.ts'
 import { MemberSchemas } from './member-schemas.ts'
@@ -82,7 +83,7 @@ export class CommandExecutor {
     this.#sentSchemas = memberSchemas
     this.#sent = new SentBatches(options, last)
     if (lineageOf(state) !== undefined) this.#sent.countIds()
-    this.#room = new BatchRoom(options.limits)
+    this.#room = new BatchRoom(options.limits, appendBytes(options.ordering))
     const ports = { ...options, logger: options.logger ?? silentLogger }
     const latest = () => ({ state: this.#newest, recorded: this.#schemas.recorded })
     this.#rules = new RuleCheck({ ...ports, latest })

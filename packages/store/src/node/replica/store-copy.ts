@@ -18,7 +18,7 @@ import type { Machine } from '../../state-machine/machine.ts'
 import { type Replicated, writeReplicated } from './snapshot.ts'
 import { recordedSchemaId } from '../../protocol/announcements.ts'
 import { batchOverheadBytes, piecesOf } from '../../protocol/batch-pieces.ts'
-import { batchBytes, payloadBytes } from '../../protocol/frame-limit.ts'
+import { appendBytes, batchBytes, payloadBytes } from '../../protocol/frame-limit.ts'
 
 /** Dependencies of a {@link StoreCopy}. */
 export interface StoreCopyOptions {
@@ -236,9 +236,11 @@ export class StoreCopy {
     await this.#write({ ...header, continues, isContinued: false, records: new Uint8Array(), history })
   }
 
-  /** The source's batch of `bytes` may exceed a frame of the target. The last piece gets `id`. */
+  /** The source's batch of `bytes` may exceed a frame or an entry of the target. The last piece gets `id`. */
   async #writeInPieces(batch: Batch, bytes: number, id: BatchId | undefined): Promise<void> {
-    const excess = bytes + batchOverheadBytes - payloadBytes(this.#options.ordering.maxFrameBytes)
+    const { ordering } = this.#options
+    const excess =
+      bytes + batchOverheadBytes - Math.min(payloadBytes(ordering.maxFrameBytes), appendBytes(ordering))
     if (excess <= 0) return this.#write(batch, id)
     const { records, history } = batch
     const lastBytes = records.length + (history?.tags?.length ?? 0) - excess
@@ -257,7 +259,11 @@ export class StoreCopy {
     this.#assertHealthy()
     this.#bytes.length = 0
     writeBatch(this.#bytes, { ...batch, id, previous: this.#lastId })
-    if (!this.#options.ordering.append(this.#bytes.written())) this.#fail('its log refused a batch')
+    const { ordering } = this.#options
+    const maxBytes = appendBytes(ordering)
+    if (this.#bytes.length > maxBytes)
+      this.#fail(`a batch has ${this.#bytes.length} bytes, and its log's maxEntryBytes allows ${maxBytes}`)
+    else if (!ordering.append(this.#bytes.written())) this.#fail('its log refused a batch')
     this.#lastId = id
     this.#sent.push({ id, bytes: this.#bytes.length })
     this.#sentBytes += this.#bytes.length

@@ -56,6 +56,12 @@ export function handedOn(bundle: Uint8Array, asker: Asker): Uint8Array {
   return out.written()
 }
 
+/** The term that a client's bundle of commands is meant for. Undefined for any other message. @throws RangeError */
+export function termOf(message: Uint8Array): number | undefined {
+  const isBundle = message[0] === versions.plain || message[0] === versions.timed
+  return isBundle ? new VarintReader(message.subarray(1)).varint() : undefined
+}
+
 /** Decodes and validates requests from another node. @throws RangeError */
 export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
   const reader = new VarintReader(bytes)

@@ -9,6 +9,8 @@ const withVoters = 2
 /** Version 3 is the question for a mark, on a shared log. */
 const withStore = 4
 const withOffset = 5
+/** It extends version 4. */
+const withTakeover = 6
 
 const leader = z.strictObject({
   term: z.int().nonnegative(),
@@ -18,6 +20,8 @@ const leader = z.strictObject({
   voters: z.array(z.string()).max(maxVoters).optional(),
   /** With `voters`. */
   quorumId: z.string().optional(),
+  /** A command would make the node at `address` replace the leader, which it cannot reach. Only a question of version 6 gets it. */
+  takesOver: z.boolean().optional(),
 })
 
 /** The leader, as a node knows it. */
@@ -48,7 +52,7 @@ export function encodeLeaderQuestion(): Uint8Array {
 
 /** Asks a node for the leader, the voters and its store. */
 export function encodeLocateQuestion(): Uint8Array {
-  return Uint8Array.of(messageType.leader, withStore)
+  return Uint8Array.of(messageType.leader, withTakeover)
 }
 
 /** The same, and for its offset. */
@@ -66,6 +70,11 @@ export function asksForVoters(question: Uint8Array): boolean {
   return (question[1] ?? 1) >= withVoters
 }
 
+/** Whether the sender of a question can read `takesOver`. */
+export function asksForTakeover(question: Uint8Array): boolean {
+  return (question[1] ?? 1) >= withTakeover
+}
+
 /** The response; undefined if no leader is known. */
 export function encodeLeader(known: KnownLeader | undefined): Uint8Array {
   return Buffer.from(JSON.stringify(known ?? null))
@@ -76,14 +85,14 @@ export function decodeLeader(bytes: Uint8Array): KnownLeader | undefined {
   return leader.nullable().parse(JSON.parse(Buffer.from(bytes).toString())) ?? undefined
 }
 
-/** Turns a response of an earlier version into one of version 4 or 5. */
+/** Turns a response of an earlier version into one of version 4 or later. */
 export function encodeLocated(
   [, version = 1]: Uint8Array,
   earlier: Uint8Array,
   node: Omit<z.output<typeof located>, 'leader'>,
 ): Uint8Array {
   const known = decodeLeader(earlier)
-  const offset = version >= withOffset ? node.offset : undefined
+  const offset = version === withOffset ? node.offset : undefined
   return Buffer.from(JSON.stringify({ ...node, offset, leader: known && { ...known, quorumId: undefined } }))
 }
 

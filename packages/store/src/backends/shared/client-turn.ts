@@ -1,0 +1,30 @@
+import type { Clock } from '@quorate/base'
+import type { Leader } from './entry-codec.ts'
+
+/** Milliseconds in which a client can learn of a new term, and commit its command. */
+const maxTurnMs = 250
+
+/**
+ * The time between a takeover and the new leader's next entry, in which no other node takes over for a client.
+ *
+ * A command is valid in one term only, so a client must send it again to the node that has taken over for it. Without this
+ * wait, the clients of two nodes could keep deposing each other's leader before either has returned.
+ */
+export class ClientTurn {
+  readonly #clock: Clock
+  #endMs = -Infinity
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  get isRunning(): boolean {
+    return this.#clock.now() < this.#endMs
+  }
+
+  /** An entry was read while `previous` led. @param leader - the one that the entry names, if it begins a term */
+  onEntry(previous: Leader | undefined, leader: Leader | undefined): void {
+    const isTakeover = leader !== undefined && ![0, leader.nodeId].includes(previous?.nodeId ?? 0)
+    this.#endMs = isTakeover ? this.#clock.now() + maxTurnMs : -Infinity
+  }
+}

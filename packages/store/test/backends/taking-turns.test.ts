@@ -1,0 +1,65 @@
+// Virtual time.
+import { silentLogger as logger, sleep, systemClock } from '@quorate/base'
+import { freeAddress } from '@quorate/base/testing'
+import t, { type Test } from 'tap'
+import { connectStore, openStore, type SharedLog, sharedOrdering } from '../../src/index.ts'
+import { takingTurnsOn } from '../programs/taking-turns.ts'
+import { range, sizable } from '../support/notes.ts'
+import { SharedTable } from '../support/shared-table.ts'
+
+const tables = new Map<string, SharedTable>()
+
+/** An append takes `appendMs`, and takes effect half way. */
+function logOf(name: string, appendMs: number): SharedLog {
+  if (!tables.has(name)) tables.set(name, new SharedTable(() => 0.5))
+  const log = tables.get(name)!.log()
+  return {
+    ...log,
+    async append(...entry) {
+      await sleep(systemClock, appendMs / 2)
+      const isAppended = await log.append(...entry)
+      await sleep(systemClock, appendMs / 2)
+      return isAppended
+    },
+  }
+}
+
+for (const appendMs of [2, 100])
+  takingTurnsOn((name) => sharedOrdering(logOf(name, appendMs)), `, with appends of ${appendMs} ms`)
+
+takingTurnsOn(
+  async (name) => sharedOrdering(logOf(name, 2), { listen: '127.0.0.1:0', address: await freeAddress() }),
+  ', with a wrong `address`',
+)
+
+/** Opens a node, and returns a client that knows no other. */
+async function clientOfNewNode(t: Test) {
+  const listen = await freeAddress()
+  const log = sharedOrdering(logOf(t.name, 2))
+  const node = await openStore(sizable, { log, clientListeners: [{ listen }], logger })
+  const client = connectStore(sizable, { peers: [listen], logger })
+  t.teardown(async () => {
+    await client.close()
+    await node.close()
+  })
+  return client
+}
+
+t.test('a node that has taken over for a client leads until that client returns', async (t) => {
+  const [first, second] = [await clientOfNewNode(t), await clientOfNewNode(t)]
+  await first.execute.put({ id: 0, text: '' })
+  const { entries } = tables.get(t.name)!
+  const before = entries.length
+  const takingOver = second.execute.put({ id: 1, text: '' })
+  // A client returns after 20 ms.
+  await sleep(systemClock, 12)
+  await Promise.all([takingOver, first.execute.put({ id: 2, text: '' })])
+  t.equal(entries.length - before, 4, 'one takeover and one batch for each')
+})
+
+t.test('a command that writes nothing also ends the turn of its client', async (t) => {
+  const clients = [await clientOfNewNode(t), await clientOfNewNode(t)]
+  const startMs = performance.now()
+  for (const turn of range(10)) await clients[turn % 2]!.execute.echo({ bytes: 0 })
+  t.ok(performance.now() - startMs < 500, `${performance.now() - startMs} ms`)
+})
