@@ -71,6 +71,8 @@ export class Archiver implements NodeArchiver {
   #cancelLimit: Cancel | undefined
   #leads = false
   #hasLeader = false
+  /** The last offset that this node may have written as the leader. It is Infinity until the node knows of a successor. */
+  #ledUntil = 0
   #hasMoved = false
   /** This node has been the leader ever since it last read the head, so it need not adopt the stored head again. */
   #ownsHead = false
@@ -165,18 +167,17 @@ export class Archiver implements NodeArchiver {
   leadership(isOwn: boolean, hasLeader: boolean): void {
     this.#leads = isOwn
     this.#hasLeader = hasLeader
+    if (isOwn) this.#ledUntil = Infinity
+    else if (hasLeader) this.#ledUntil = Math.min(this.#ledUntil, this.#backlog.last.offset)
     this.#ownsHead = false
   }
 
   drain(): Promise<void> {
     return (this.#drained ??= this.#finish(async () => {
-      if (this.#ports === undefined || !this.#leads) return
-      await this.#awaitHistory(this.#ports)
-      // The first step may only begin a lineage, and the second may find another log in it.
-      for (let count = 0; count < 3; count++) await this.#step()
-      if (this.#writers?.chunks.hasBase !== false) return
-      await this.#loops.base
-      await this.#writers.upkeep.writeBaseIfDue()
+      if (this.#ports === undefined) return
+      if (this.#leads) await this.#drainAsLeader(this.#ports)
+      // It may also have resigned meanwhile.
+      if (!this.#hasLeader) await this.#drainWithoutLeader(this.#ports)
     }))
   }
 
@@ -187,6 +188,31 @@ export class Archiver implements NodeArchiver {
     this.#cancelLimit?.()
     this.#closed.abort()
     await Promise.all(Object.values(this.#loops))
+  }
+
+  async #drainAsLeader(ports: WriterPorts): Promise<void> {
+    await this.#awaitHistory(ports)
+    // The first step may only begin a lineage, and the second may find another log in it.
+    for (let count = 0; count < 3; count++) await this.#step()
+    if (this.#writers?.chunks.hasBase !== false) return
+    await this.#loops.base
+    await this.#writers.upkeep.writeBaseIfDue()
+  }
+
+  /** A leader whose voters close first has resigned when it closes, and has no successor that sends its last writes. */
+  async #drainWithoutLeader(ports: WriterPorts): Promise<void> {
+    const offset = Math.min(this.#ledUntil, this.#backlog.last.offset)
+    const known = this.#writers?.chunks
+    if (offset <= (known?.restorable ?? 0)) return
+    if (this.#hasMoved) return known?.send()
+    const lineage = lineageOf(ports.node.replicated().state)
+    if (lineage === undefined || this.#hasEnded(lineage)) throw new Error('no leader has begun the archive')
+    const chunks = known?.lineage === lineage.id ? known : new ChunkWriter(ports, lineage.id)
+    await chunks.refresh()
+    // Only a barrier can tell another log's head, and a new run needs a base. Both need a leader.
+    if (offset > chunks.restorable && chunks.stranger === undefined && chunks.continuesHead())
+      await chunks.send()
+    if (offset > chunks.restorable) throw new Error('they need a new base, and there is no leader')
   }
 
   /** A base that preceded a requested history would lack the events that are acknowledged already. */

@@ -1,0 +1,71 @@
+// Virtual time.
+import { setTimeout as sleep } from 'node:timers/promises'
+import t, { type Test } from 'tap'
+import { restoreStore } from '../../src/index.ts'
+import { archived, MemoryBucket } from '../support/archiving.ts'
+import { people } from '../support/people.ts'
+import { threeNodes } from '../support/three-nodes.ts'
+
+/** Node 3 leads, and the second of its two rows waits for the next chunk. */
+async function withUnsentRow(t: Test) {
+  const { openAll, node, logged } = await threeNodes(t)
+  const bucket = new MemoryBucket()
+  await openAll(people, () => ({ archive: { bucket, intervalMs: 10_000 } }))
+  await node(3).execute.describe({ user: 'ann', text: 'base' })
+  await archived(node(3))
+  await node(3).execute.describe({ user: 'ann', text: 'chunk' })
+  await archived(node(3))
+  await node(3).execute.describe({ user: 'bob', text: 'unsent' })
+  const outcome = async () => {
+    bucket.isAway = false
+    await using restored = await restoreStore(people, { bucket }, { path: `${t.testdirName}/restored` })
+    const warnings = logged
+      .filter(({ code }) => code.includes('ARCHIVE'))
+      .map(({ id, code }) => `${id} ${code}`)
+    return { rows: restored.image.profiles.size, warnings }
+  }
+  const close = async (ids: readonly number[], pauseMs: number): Promise<void> => {
+    for (const id of ids)
+      await node(id)
+        .close()
+        .then(() => sleep(pauseMs))
+  }
+  return { node, bucket, close, outcome }
+}
+
+for (const order of [
+  [1, 2, 3],
+  [3, 1, 2],
+])
+  t.test(`closing ${order.join()} one by one archives every write`, async (t) => {
+    const { close, outcome } = await withUnsentRow(t)
+    await close(order, 4_000)
+    t.same(await outcome(), { rows: 2, warnings: [] })
+  })
+
+t.test('the last leader warns if it cannot reach the bucket, and its followers do not', async (t) => {
+  const { bucket, close, outcome } = await withUnsentRow(t)
+  await close([1, 2], 4_000)
+  bucket.isAway = true
+  await close([3], 0)
+  t.same(await outcome(), { rows: 1, warnings: ['3 STORE_ARCHIVE_STALLED'] })
+})
+
+t.test('the last leader needs no bucket if its writes are archived', async (t) => {
+  const { node, bucket, close, outcome } = await withUnsentRow(t)
+  await archived(node(3))
+  await close([1, 2], 4_000)
+  bucket.isAway = true
+  await close([3], 0)
+  t.same(await outcome(), { rows: 2, warnings: [] })
+})
+
+t.test('a former leader leaves its writes to its successor', async (t) => {
+  const { node, bucket, close, outcome } = await withUnsentRow(t)
+  await node(3).members.transferLeadership(1)
+  bucket.isAway = true
+  await close([3], 0)
+  bucket.isAway = false
+  await close([2, 1], 4_000)
+  t.same(await outcome(), { rows: 2, warnings: [] })
+})
