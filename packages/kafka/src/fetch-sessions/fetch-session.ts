@@ -7,6 +7,10 @@ import { type Failure, isFailure } from '../failure.ts'
 export type FetchRequest = KafkaRequest<typeof Fetch>
 /** A topic as a request names it. The version decides which of the two fields is set. */
 export type TopicKey = Pick<FetchRequest['topics'][number], 'topic' | 'topicId'>
+type Position = Pick<
+  FetchRequest['topics'][number]['partitions'][number],
+  'currentLeaderEpoch' | 'fetchOffset' | 'partitionMaxBytes'
+>
 type Watcher = Parameters<Watched['watch']>[0]
 
 export const readCommitted = 1
@@ -15,6 +19,16 @@ const lastEpoch = 0x7fff_ffff
 
 interface SessionTopic extends TopicKey {
   readonly partitions: Map<number, SessionPartition>
+}
+
+/** What an incremental request has changed in its session. */
+interface Undo {
+  readonly epoch: number
+  /** The positions before the request. A partition that it has added has none. */
+  readonly positions: Map<SessionPartition, Position | undefined>
+  forgottenCount: number
+  /** Whether its response has a partition error. */
+  hasFailed: boolean
 }
 
 /** One partition of a session: the client's position, and the offsets that the client was sent last. */
@@ -37,6 +51,17 @@ export class SessionPartition {
     this.topic = topic
     this.partitionId = partitionId
     this.onChange = onChange
+  }
+
+  get position(): Position {
+    const { fetchOffset, maxBytes, currentLeaderEpoch } = this
+    return { fetchOffset, partitionMaxBytes: maxBytes, currentLeaderEpoch }
+  }
+
+  set position({ fetchOffset, partitionMaxBytes, currentLeaderEpoch }: Position) {
+    this.fetchOffset = fetchOffset
+    this.maxBytes = Math.max(0, partitionMaxBytes)
+    this.currentLeaderEpoch = currentLeaderEpoch
   }
 
   /** Watches `replica` instead of the previous one. */
@@ -66,27 +91,52 @@ export class FetchSession implements Watched {
   #untaken: SessionPartition[] | undefined
   #isolationLevel = 0
   #waitingFetch: Watcher | undefined
+  #undo: Undo | undefined
 
   constructor(id: number, usesTopicIds: boolean) {
     this.id = id
     this.usesTopicIds = usesTopicIds
   }
 
-  /** Takes the epoch, the positions and the forgotten partitions of a request. */
-  update({ topics, forgottenTopicsData, isolationLevel }: FetchRequest): void {
+  /** Some clients discard a response in which a partition has failed, and repeat the epoch of its request. */
+  accepts(epoch: number): boolean {
+    return epoch === this.epoch || (epoch === this.#undo?.epoch && this.#undo.hasFailed)
+  }
+
+  /** The number of partitions that it keeps only to undo the last request. */
+  get forgottenCount(): number {
+    return this.#undo?.forgottenCount ?? 0
+  }
+
+  /** Makes the last request final, so that its epoch cannot be repeated. */
+  dropUndo(): void {
+    this.#undo = undefined
+  }
+
+  /** Takes the epoch, the positions and the forgotten partitions of a request. A repeated epoch first undoes the last request. */
+  update({ topics, forgottenTopicsData, isolationLevel, sessionEpoch: epoch }: FetchRequest): void {
+    if (epoch === this.#undo?.epoch) this.#revert(this.#undo)
+    const undo: Undo | undefined =
+      epoch > 0 ? { epoch, positions: new Map(), forgottenCount: 0, hasFailed: false } : undefined
+    this.#undo = undo
+    this.epoch = (epoch % lastEpoch) + 1
     if (isolationLevel !== this.#isolationLevel) this.makeAllDue()
     this.#isolationLevel = isolationLevel
     for (const topic of topics)
       for (const position of topic.partitions) {
-        const partition = this.#find(topic, position.partition) ?? this.#add(topic, position.partition)
-        partition.fetchOffset = position.fetchOffset
-        partition.maxBytes = Math.max(0, position.partitionMaxBytes)
-        partition.currentLeaderEpoch = position.currentLeaderEpoch
+        const known = this.#find(topic, position.partition)
+        const partition = known ?? this.#add(topic, position.partition)
+        if (undo?.positions.has(partition) === false) undo.positions.set(partition, known?.position)
+        partition.position = position
         this.#makeDue(partition)
       }
     // A full response must list every partition of its request.
-    if (this.epoch > 0) for (const partition of this.#findAll(forgottenTopicsData)) this.#remove(partition)
-    this.epoch = (this.epoch % lastEpoch) + 1
+    if (undo === undefined) return
+    for (const partition of this.#findAll(forgottenTopicsData)) {
+      if (!undo.positions.has(partition)) undo.positions.set(partition, partition.position)
+      undo.forgottenCount += 1
+      this.#remove(partition)
+    }
   }
 
   /** The topics of which `request` leaves a partition in the session. */
@@ -120,6 +170,7 @@ export class FetchSession implements Watched {
   /** Records what a fetch has found. @returns whether the response must list the partition */
   settle(partition: SessionPartition, result: Failure | Fetched): boolean {
     if (isFailure(result)) {
+      if (this.#undo !== undefined) this.#undo.hasFailed = true
       partition.highWatermark = -1
       partition.follow(undefined)
       return true
@@ -155,6 +206,18 @@ export class FetchSession implements Watched {
     this.#topics.clear()
     this.#due.clear()
     this.endFetch()
+  }
+
+  /** The client's next request is relative to its state before the discarded one, so it may not correct these positions. */
+  #revert({ positions }: Undo): void {
+    for (const [{ topic, partitionId }, position] of positions) {
+      const partition = this.#find(topic, partitionId) ?? this.#add(topic, partitionId)
+      if (position === undefined) this.#remove(partition)
+      else partition.position = position
+    }
+    // The client has also discarded the offsets that the response listed.
+    this.makeAllDue()
+    for (const partition of this.#due) partition.highWatermark = -1
   }
 
   readonly #makeDue = (partition: SessionPartition): void => {

@@ -24,6 +24,8 @@ export class FetchSessions {
   readonly #random: Random
   readonly #sessions = new Map<ConnectionState, FetchSession>()
   #partitionCount = 0
+  /** Counted apart, so that forgetting a partition makes room for another at once. */
+  #forgottenCount = 0
 
   constructor(maxPartitions: number, random: Random) {
     this.#maxPartitions = maxPartitions
@@ -46,7 +48,7 @@ export class FetchSessions {
     if (sessionEpoch === openingEpoch || sessionEpoch === closingEpoch) return undefined
     const session = this.#sessions.get(connection)
     if (session?.id !== sessionId) return notFound
-    if (session.epoch !== sessionEpoch) return wrongEpoch
+    if (!session.accepts(sessionEpoch)) return wrongEpoch
     return session.usesTopicIds === version >= firstVersionWithTopicIds ? session : wrongVersion
   }
 
@@ -86,7 +88,10 @@ export class FetchSessions {
 
   #update(session: FetchSession, request: FetchRequest): void {
     const { size } = session
+    this.#forgottenCount -= session.forgottenCount
     session.update(request)
+    if (this.#forgottenCount + session.forgottenCount > this.#maxPartitions) session.dropUndo()
+    this.#forgottenCount += session.forgottenCount
     this.#partitionCount += session.size - size
   }
 
@@ -95,6 +100,7 @@ export class FetchSessions {
     if (session === undefined) return
     this.#sessions.delete(connection)
     this.#partitionCount -= session.size
+    this.#forgottenCount -= session.forgottenCount
     session.close()
   }
 }

@@ -246,3 +246,36 @@ t.test('an idle fetch ends when its broker is fenced', async (t) => {
   t.ok(ms > 100 && ms < 10_000, `${ms} ms`)
   await kafka.heal()
 })
+
+t.test('a client that discards a response with a partition error can repeat its epoch', async (t) => {
+  const { next, write } = await start(t, { topics: ['a', 'b', 'c', 'd'] })
+  for (const topic of 'abcd') await write(topic, topic)
+  await next({ a: 0, b: 0, d: 1 })
+  const again = { sessionEpoch: 1 }
+  t.has((await next({ a: 1, c: 9 }, forget('b'))).listed, { c: 'OFFSET_OUT_OF_RANGE' })
+  const topics = [...positions({ a: 1, b: 1, c: 0 }), ...positions({ a: 9 })]
+  t.same((await next({}, { ...again, ...forget('b', 'c'), topics })).listed, {
+    a: 'OFFSET_OUT_OF_RANGE',
+    d: [],
+  })
+  t.same((await next({}, again)).listed, { a: ['a'], b: ['b'], d: [] }, 'both requests are undone')
+  t.equal((await next({}, again)).error, 'INVALID_FETCH_SESSION_EPOCH', 'that response had no error')
+  await next({ a: 9, b: 1 })
+  t.same((await next({ a: 1 })).listed, { a: [] }, 'the next epoch undoes nothing')
+})
+
+t.test('the forgotten partitions that sessions keep for a repeated epoch have a limit', async (t) => {
+  const { connect } = await start(t, { settings: { maxFetchSessionPartitions: 5 } })
+  const fail = async () => {
+    const client = await connect()
+    const next = sessionOn(client)
+    await next({ a: 0, b: 0, c: 0 })
+    await next({ a: 9 }, forget('b', 'c'))
+    return { client, repeat: async () => (await next({}, { sessionEpoch: 1 })).error }
+  }
+  const sessions = [await fail(), await fail(), await fail()]
+  t.equal(await sessions[2]!.repeat(), 'INVALID_FETCH_SESSION_EPOCH')
+  sessions[0]!.client[Symbol.dispose]()
+  await sleep(100)
+  t.equal(await (await fail()).repeat(), 'NONE')
+})
