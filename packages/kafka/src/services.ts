@@ -8,6 +8,7 @@ import { FetchSessions } from './fetch-sessions/fetch-sessions.ts'
 import type { Services } from './handlers/handler.ts'
 import { ByteQuotas } from './security/byte-quotas.ts'
 import { ConsumerTurns } from './security/consumer-turns.ts'
+import { ProducerThrottle } from './security/producer-throttle.ts'
 
 type Started =
   | 'consumerTurns'
@@ -16,6 +17,7 @@ type Started =
   | 'fetchSessions'
   | 'groups'
   | 'producerIds'
+  | 'producerThrottle'
   | 'quotas'
   | 'topicCreator'
   | 'transactions'
@@ -42,6 +44,7 @@ export function startServices(given: Omit<Services, Started>): Services {
     topicCreator: new TopicCreator(controller, settings, logger),
     quotas,
     consumerTurns: new ConsumerTurns(quotas, clock),
+    producerThrottle: new ProducerThrottle(quotas, clock),
     fetchSessions: new FetchSessions(settings.maxFetchSessionPartitions, given.random),
   }
 }

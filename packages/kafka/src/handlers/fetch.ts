@@ -11,6 +11,7 @@ import {
 } from '../fetch-sessions/fetch-session.ts'
 import { partitionCountOf } from '../fetch-sessions/fetch-sessions.ts'
 import { type Listed, SessionFeed } from '../fetch-sessions/session-feed.ts'
+import { PartitionTurns } from '../security/partition-turns.ts'
 import { forVersion, responsesOf, sizeOf } from './fetch-response.ts'
 import { type Call, serve, type Services } from './handler.ts'
 import { groupRepeats } from './repeats.ts'
@@ -18,6 +19,12 @@ import { topicIdFor } from './topic-lookup.ts'
 
 type Topic = FetchRequest['topics'][number]
 type Limits = Omit<ListenerFetch, 'feed' | 'partitions'>
+
+/** What orders the partitions of a fetch. Without either, its request does. */
+interface Order {
+  readonly session?: FetchSession | undefined
+  readonly turns?: PartitionTurns
+}
 
 /** Slows a throttled client that asks for no wait, and ignores its throttle time. */
 const shortestHoldMs = 500
@@ -42,6 +49,8 @@ export const fetch = serve(Fetch, async (request, call, services) => {
             : []
         return { sessionId: continued.id, responses, throttleTimeMs }
       }
+      call.connection.partitionTurns ??= new PartitionTurns(services.random)
+      call.connection.partitionTurns.throttle(request)
       // Some clients take a full response that omits their partitions for an error.
       const listed = await readAll(request, noRecords, call, services)
       return { responses: responsesOf(listed), throttleTimeMs }
@@ -50,11 +59,11 @@ export const fetch = serve(Fetch, async (request, call, services) => {
   }
 
   try {
-    const session = continued ?? fetchSessions.open(request, call)
+    const { session, turns }: Order = continued ? { session: continued } : orderFor(request, call, services)
     const limits = limitsOf(request, maxWaitMs, call, services)
     const listed = await (session
       ? readDue(session, limits, call, services)
-      : readAll(request, limits, call, services))
+      : readAll(request, limits, call, services, turns))
     const bytes = sizeOf(listed)
     traffic.bytesOut += bytes
     const throttleTimeMs = quotas.charge('consumer_byte_rate', call, bytes)
@@ -63,6 +72,15 @@ export const fetch = serve(Fetch, async (request, call, services) => {
     consumerTurns.leave(call.connection)
   }
 })
+
+/** Admits a full request, and opens the session that it asks for. */
+function orderFor(request: FetchRequest, call: Call, { fetchSessions }: Services): Order {
+  const turns = call.connection.partitionTurns
+  if (turns?.admit(request) !== true) return { session: fetchSessions.open(request, call) }
+  const session = turns.hasOpenedSession ? undefined : fetchSessions.open(request, call)
+  turns.hasOpenedSession ||= session !== undefined
+  return session ? { session } : { turns }
+}
 
 function limitsOf(request: FetchRequest, maxWaitMs: number, call: Call, { consumerTurns }: Services): Limits {
   const { memory } = call
@@ -94,15 +112,15 @@ async function readAll(
   limits: Limits,
   call: Call,
   services: Services,
+  turns?: PartitionTurns,
 ): Promise<Listed> {
   const topics = distinctTopics(request.topics)
   const topicIds = topics.map((topic) => resolve(topic, call, services))
   const partitions = topics.flatMap((topic, index) => partitionsOf(topic, topicIds[index]!))
-  const results = await read(
-    { ...limits, partitions, ...(topicIds.some(isFailure) && { maxWaitMs: 0 }) },
-    call,
-    services,
-  )
+  const all = { ...limits, partitions, ...(topicIds.some(isFailure) && { maxWaitMs: 0 }) }
+  const results = await (turns
+    ? turns.read(all, (ordered) => read(ordered, call, services))
+    : read(all, call, services))
   let next = 0
   return new Map(
     topics.map((topic, index) => {

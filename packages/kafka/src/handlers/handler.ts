@@ -16,6 +16,7 @@ import type { RequestMemory } from '../listener/request-memory.ts'
 import type { ClientAccess } from '../security/access.ts'
 import type { ByteQuotas } from '../security/byte-quotas.ts'
 import type { ConsumerTurns } from '../security/consumer-turns.ts'
+import type { ProducerThrottle } from '../security/producer-throttle.ts'
 import type { Settings } from '../settings.ts'
 import type { Traffic } from '../traffic.ts'
 
@@ -52,6 +53,7 @@ export interface Services {
   readonly producerIds: ProducerIds
   readonly quotas: ByteQuotas
   readonly consumerTurns: ConsumerTurns
+  readonly producerThrottle: ProducerThrottle
   readonly fetchSessions: FetchSessions
   readonly traffic: Traffic
   readonly settings: Settings

@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers, sleep } from '@quorate/base'
 import type { Appended, AppendRequest, PartitionFailure } from '@quorate/broker'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
@@ -9,7 +9,6 @@ import { type Failure, failure, isFailure, statusOf } from '../failure.ts'
 import type { VerifiedProducer } from '../machine/machine.ts'
 import { type Call, serve, type Services } from './handler.ts'
 import { groupRepeats } from './repeats.ts'
-import { chargeProducer, holdProducer } from './throttle.ts'
 import { catchUpFor, topicIdFor } from './topic-lookup.ts'
 import { type Verified, verifiedAgain, verifyProduce } from './verify-produce.ts'
 import { isZstd } from './zstd.ts'
@@ -27,7 +26,7 @@ const maxRecordErrors = 1_000
 
 export const produce = serve(Produce, async (request, call, services) => {
   const { topicData, acks } = request
-  await holdProducer(call, services)
+  await hold(call, services)
   await catchUpFor(
     topicData.map(({ name }) => name),
     services,
@@ -37,7 +36,7 @@ export const produce = serve(Produce, async (request, call, services) => {
   const started = await startAppends(request, verified, call, services)
   const bytes = sizeOf(request)
   services.traffic.bytesIn += bytes
-  const throttleTimeMs = chargeProducer(bytes, call, services)
+  const throttleTimeMs = services.producerThrottle.charge(call, bytes)
   // Every batch has its offsets now, so the producer's next request can share the disk write and the replication round.
   call.release()
   const results = await Promise.all(
@@ -52,6 +51,12 @@ export const produce = serve(Produce, async (request, call, services) => {
     })),
   }
 })
+
+/** Delays a producer above its quota. The delay ends early if other clients need the request's memory. */
+async function hold(call: Call, { producerThrottle, clock }: Services): Promise<void> {
+  const holdMs = producerThrottle.holdMs(call)
+  if (holdMs > 0) await sleep(clock, holdMs, call.memory.waitSignal(call.signal)).catch(() => undefined)
+}
 
 interface StartedTopic {
   readonly name: string

@@ -1,7 +1,9 @@
+import type { PartitionTurns } from '../security/partition-turns.ts'
+
 /** What a connection keeps between its requests. It is also the key of what other parts keep for the connection. */
 export class ConnectionState {
-  /** The end of the throttle time of its last Produce request, if it has sent one. */
-  produceAfterMs: number | undefined
+  /** Set once one of its full fetches was throttled. */
+  partitionTurns: PartitionTurns | undefined
   #isClosed = false
   #listeners: Set<(connection: ConnectionState) => void> | undefined
 

@@ -52,6 +52,12 @@ export class ByteQuotas {
     return debt <= 0 ? 0 : Math.min(Math.ceil((debt / rate) * 1_000), 0x7fff_ffff)
   }
 
+  /** Cancels the debt that the quota would pay in `ms`. */
+  forgive(name: ByteRate, client: QuotaClient, ms: number): void {
+    const quota = this.#quotaOf(name, client)
+    if (quota !== undefined) this.charge(name, client, (-quota.rate * ms) / 1_000)
+  }
+
   /** The milliseconds of its quota that the client has left unused. A debt is negative. */
   creditMs(name: ByteRate, client: QuotaClient): number {
     const quota = this.#quotaOf(name, client)

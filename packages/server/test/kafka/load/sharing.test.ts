@@ -1,37 +1,10 @@
 // Virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { AlterClientQuotas, Fetch, ListGroups, Produce } from '@quorate/kafka-protocol/messages'
-import t, { type Test } from 'tap'
-import { startKafka } from '../../../src/embedded/index.ts'
+import { Fetch, ListGroups, Produce } from '@quorate/kafka-protocol/messages'
+import t from 'tap'
+import { batchFor, start } from '../support/limited-cluster.ts'
 import { batchOf, fetchValues, produce } from '../support/requests.ts'
 import { positions, sessionOn } from '../support/session-client.ts'
-import { type WireClient, wireClient } from '../support/wire-client.ts'
-
-const bytesPerSecond = 1_000
-/** A batch that takes this many seconds of the quota. */
-const batchFor = (seconds: number) => batchOf(['x'.repeat(seconds * bytesPerSecond - 70)])
-
-async function start(t: Test) {
-  const kafka = await startKafka({
-    topics: ['t', 'idle'],
-    sessionTimeoutMs: 60_000,
-    replication: { memoryBudgetBytes: 16 * 2 ** 20 },
-  })
-  t.teardown(() => kafka.close())
-  const connect = async (clientId = 'limited') => {
-    const client = await wireClient(kafka.bootstrapServers[0]!, clientId)
-    t.teardown(() => client[Symbol.dispose]())
-    return client
-  }
-  const free = await connect('free')
-  const ops = ['producer_byte_rate', 'consumer_byte_rate'].map((key) => ({ key, value: bytesPerSecond }))
-  await free.request(AlterClientQuotas, {
-    entries: [{ entity: [{ entityType: 'client-id', entityName: 'limited' }], ops }],
-  })
-  const each = <Result>(length: number, run: (client: WireClient, index: number) => Promise<Result>) =>
-    Promise.all(Array.from({ length }, async (_, index) => run(await connect(), index)))
-  return { connect, free, each }
-}
 
 async function timed<Result>(request: Promise<Result>) {
   const beganMs = performance.now()
