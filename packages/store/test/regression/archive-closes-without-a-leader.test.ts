@@ -8,9 +8,10 @@ import { threeNodes } from '../support/three-nodes.ts'
 
 /** Node 3 leads, and the second of its two rows waits for the next chunk. */
 async function withUnsentRow(t: Test) {
-  const { openAll, node, logged } = await threeNodes(t)
+  const nodes = await threeNodes(t)
+  const { node, logged } = nodes
   const bucket = new MemoryBucket()
-  await openAll(people, () => ({ archive: { bucket, intervalMs: 10_000 } }))
+  await nodes.openAll(people, () => ({ archive: { bucket, intervalMs: 10_000 } }))
   await node(3).execute.describe({ user: 'ann', text: 'base' })
   await archived(node(3))
   await node(3).execute.describe({ user: 'ann', text: 'chunk' })
