@@ -236,3 +236,16 @@ t.test('a voter counts as caught up under a steady load, and can take over', asy
   await clock.advance(1_000)
   t.equal(follower.raft.status().role, 'leader')
 })
+
+t.test('batches in parts among small ones do not inflate the size of fetches', async (t) => {
+  const { clock, nodes, leader } = await distantQuorum(t)
+  const random = seededRandom(1)
+  for (const { link } of nodes) Object.assign(link, { bytesPerMs: 100, delayMs: 170 })
+  for (let index = 0; index < 1_500; index += 1) {
+    leader.propose(new Uint8Array(random.chance(0.05) ? 19_000 : 53))
+    await clock.advance(random() * 17)
+  }
+  const sizes = nodes.flatMap(({ link }) => link.sent.map((sent) => ('stream' in sent && sent.maxBytes) || 0))
+  const largest = Math.max(...sizes)
+  t.ok(largest < 80_000, `${largest} bytes cross the link within the request timeout`)
+})

@@ -16,8 +16,12 @@ export type FetchOutcome = { readonly response: RaftResponse } | { readonly erro
 
 /** A response, with what `PacedFetches` needs to measure a link on which responses overlap. */
 export interface TimedResponse extends FetchResponse {
+  /** Its time on the network. For a spare fetch, that began before the core asked. */
+  readonly transitMs?: number
   readonly mayHaveQueued?: boolean
 }
+
+type WindowState = 'idle' | 'asked' | 'waiting' | 'ended'
 
 interface Arrival {
   readonly request: FetchRequest
@@ -34,11 +38,21 @@ interface Arrival {
  * Every fetch is a copy of the core's current one, and is sent together with it, so it claims nothing that the core has not. A
  * response in the stream shows that this log is a prefix of the leader's, and the core is given only batches that continue it.
  * Any doubt ends the stream, and the core's next fetch begins another at its durable end.
+ *
+ * | state   | the core                        | invariant                                           | becomes |
+ * |---------|---------------------------------|-----------------------------------------------------|---------|
+ * | idle    | stores what it was given        | it was given all that continued the log at the time | asked, by `fetch` |
+ * | asked   | has a fetch, and `take` is due  | a fetch is in flight, or a result has arrived       | waiting, idle or ended, by `take` |
+ * | waiting | has a fetch without an outcome  | a fetch is in flight, and no result is deliverable  | asked, by `received` or `failed` |
+ * | ended   | was given the last outcome      | it was given all that continued the log at the time | nothing |
+ *
+ * In every state, the fetches in flight and the responses that are held number at most `maxFetchesInFlight`.
  */
 export class FetchWindow {
   readonly #id: number
   readonly #to: NodeId
   readonly #epoch: number
+  #state: WindowState = 'idle'
   /** The end of the batches that the core was given. */
   #offset: Offset
   #highWatermark: Offset = 0
@@ -49,13 +63,10 @@ export class FetchWindow {
   /** When batches last arrived. */
   #batchesMs = -Infinity
   #latest: SentFetch | undefined
-  /** When the core sent the fetch that has no outcome yet. */
-  #askedMs: number | undefined
   /** Responses that the core has not been given, by `streamOffset`. */
   readonly #arrived: Arrival[] = []
   /** The first failure, refusal or response outside the stream. */
   #end: { readonly outcome: FetchOutcome } | Arrival | undefined
-  #hasEnded = false
 
   constructor(id: number, to: NodeId, { epoch, fetchOffset, readRound }: FetchRequest) {
     this.#id = id
@@ -67,14 +78,12 @@ export class FetchWindow {
 
   /** Whether the core has stored exactly what it was given, and fetches from the same leader. */
   isContinuedBy(to: NodeId, { epoch, fetchOffset }: FetchRequest): boolean {
-    const isOpen = !this.#hasEnded && this.#askedMs === undefined
-    return isOpen && to === this.#to && epoch === this.#epoch && fetchOffset === this.#offset
+    return this.#state === 'idle' && to === this.#to && epoch === this.#epoch && fetchOffset === this.#offset
   }
 
   /** Accepts the core's next fetch. @returns the fetches to send now */
   fetch(own: FetchRequest, nowMs: number): SentFetch[] {
     assertInvariant(this.isContinuedBy(this.#to, own), 'a stream continues at the durable end of the log')
-    this.#askedMs = nowMs
     const request: FetchRequest = Object.assign({ stream: this.#id }, own)
     const fetches: SentFetch[] = []
     // The first one is needed in any case, as the acknowledgement.
@@ -83,18 +92,14 @@ export class FetchWindow {
       fetches.push(this.#latest)
       this.#inFlight += 1
     } while (this.#end === undefined && this.#used < this.#size)
-    assertInvariant(
-      this.#used <= maxFetchesInFlight,
-      'a stream has a limited number of fetches and responses',
-    )
+    this.#enter('asked')
     return fetches
   }
 
   received(sent: SentFetch, response: RaftResponse, nowMs: number): void {
-    this.#inFlight -= 1
     if (response.type !== 'fetch' || response.error !== undefined || response.epoch !== this.#epoch) {
       this.#end ??= { outcome: { response } }
-      return
+      return this.#completed()
     }
     const { stream, streamOffset, divergingEpoch, snapshotId, batchPart, heldMs = 0 } = response
     const startMs = sent.sentMs + heldMs
@@ -105,21 +110,50 @@ export class FetchWindow {
     if (stream === this.#id && streamOffset !== undefined && isOrdinary)
       this.#add(arrival, streamOffset, sent === this.#latest)
     else this.#end ??= arrival
+    this.#completed()
   }
 
   failed(error: unknown): void {
-    this.#inFlight -= 1
     this.#end ??= { outcome: { error } }
+    this.#completed()
   }
 
   /** The outcome of the core's fetch, once. Call it after each other method. */
-  take(nowMs: number): FetchOutcome | undefined {
-    if (this.#askedMs === undefined) return undefined
-    const waitedMs = nowMs - this.#askedMs
-    const outcome = this.#hasNext ? { response: this.#join(waitedMs) } : this.#finish(waitedMs)
-    if (outcome !== undefined) this.#askedMs = undefined
-    else assertInvariant(this.#inFlight > 0, 'the core waits only while a fetch is in flight')
+  take(): FetchOutcome | undefined {
+    if (this.#state !== 'asked') return undefined
+    if (this.#hasNext) {
+      const response = this.#join()
+      this.#enter('idle')
+      return { response }
+    }
+    const outcome = this.#lastOutcome()
+    this.#enter(outcome === undefined ? 'waiting' : 'ended')
     return outcome
+  }
+
+  /** A fetch has left the network. */
+  #completed(): void {
+    this.#inFlight -= 1
+    // `take` checks what follows from this, where a broken invariant stops the node.
+    if (this.#state === 'waiting') this.#state = 'asked'
+  }
+
+  #enter(state: WindowState): void {
+    assertInvariant(
+      this.#state === (state === 'asked' ? 'idle' : 'asked'),
+      'each fetch of the core gets one outcome',
+    )
+    assertInvariant(this.#inFlight >= 0, 'each fetch on the network completes once')
+    assertInvariant(
+      this.#used <= maxFetchesInFlight,
+      'a stream has a limited number of fetches and responses',
+    )
+    if (state === 'asked' || state === 'waiting')
+      assertInvariant(this.#inFlight > 0, 'the core waits only while a fetch is in flight')
+    if (state !== 'asked') assertInvariant(!this.#hasNext, 'the core is given all that continues its log')
+    if (state === 'waiting')
+      assertInvariant(this.#end === undefined, 'the core does not wait on a broken stream')
+    this.#state = state
   }
 
   get #used(): number {
@@ -148,7 +182,7 @@ export class FetchWindow {
   }
 
   /** Takes the responses that continue the log, as one. The core checks its batches like any others. */
-  #join(waitedMs: number): TimedResponse {
+  #join(): TimedResponse {
     const batches: Batch[] = []
     let last: Arrival
     let slowestMs = 0
@@ -169,23 +203,26 @@ export class FetchWindow {
     } while (this.#hasNext)
     // Only the response with the last batch may report commits beyond it, which tell the core of a backlog.
     const highWatermark = Math.max(committed, reported)
-    // `PacedFetches` takes the time that is left after `heldMs` for the link's.
-    const heldMs = waitedMs - slowestMs
-    return { ...last.response, batches, highWatermark, readRound: this.#readRound, heldMs, mayHaveQueued }
+    return {
+      ...last.response,
+      batches,
+      highWatermark,
+      readRound: this.#readRound,
+      transitMs: slowestMs,
+      mayHaveQueued,
+    }
   }
 
-  /** Ends the stream, unless the response that continues the log may still come. */
-  #finish(waitedMs: number): FetchOutcome | undefined {
+  /** The outcome that ends the stream, unless the response that continues the log may still come. */
+  #lastOutcome(): FetchOutcome | undefined {
     const arrived = this.#arrived
     const isLost = arrived.length >= maxOvertaking || this.#inFlight === 0 || arrived.some(hasExpired)
     const end = this.#end ?? (isLost ? arrived[0] : undefined)
     if (end === undefined) return undefined
-    this.#hasEnded = true
     if ('outcome' in end) return end.outcome
     const { request, response, transitMs, mayHaveQueued } = end
     const { batchPart, snapshotId, divergingEpoch, ...rest } = response
-    const timing =
-      response.heldMs === undefined ? {} : { heldMs: Math.max(0, waitedMs - transitMs), mayHaveQueued }
+    const timing = response.heldMs === undefined ? {} : { transitMs, mayHaveQueued }
     const hasContent = (batchPart ?? snapshotId ?? divergingEpoch ?? response.batches[0]) !== undefined
     if (hasContent && (response.streamOffset ?? request.fetchOffset) === this.#offset)
       return { response: { ...response, ...timing } }

@@ -107,7 +107,9 @@ export class PacedFetches {
     const hasBacklog = request.fetchOffset < response.highWatermark || (this.#hadData && bytes > 0)
     const heldMs = response.heldMs ?? (request.maxWaitMs === 0 || hasBacklog ? 0 : undefined)
     this.#hadData = bytes > 0
-    if (heldMs !== undefined) this.#measure(bytes, sentMs + heldMs, response.mayHaveQueued)
+    const { transitMs, mayHaveQueued } = response
+    if (transitMs !== undefined) this.#measure(bytes, this.#options.clock.now() - transitMs, mayHaveQueued)
+    else if (heldMs !== undefined) this.#measure(bytes, sentMs + heldMs)
     if (batchPart !== undefined) {
       const joined = this.#assembly.add(request, response, batchPart)
       if (joined.batchPart !== undefined) this.#advance(bytes)

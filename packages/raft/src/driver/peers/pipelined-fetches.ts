@@ -38,29 +38,27 @@ export class PipelinedFetches {
       this.#stream = { window: new FetchWindow(this.#lastId, to, request), asked }
     }
     const stream = this.#stream
-    const nowMs = this.#clock.now()
-    for (const sent of stream.window.fetch(request, nowMs)) this.#send(stream, sent, send)
-    this.#settle(stream, nowMs)
+    for (const sent of stream.window.fetch(request, this.#clock.now())) this.#send(stream, sent, send)
+    this.#settle(stream)
     return asked.promise
   }
 
   #send(stream: Stream, sent: SentFetch, send: Send): void {
     send(sent.request).then(
       (response) => {
-        const nowMs = this.#clock.now()
-        stream.window.received(sent, response, nowMs)
-        this.#settle(stream, nowMs)
+        stream.window.received(sent, response, this.#clock.now())
+        this.#settle(stream)
       },
       (error: unknown) => {
         stream.window.failed(error)
-        this.#settle(stream, this.#clock.now())
+        this.#settle(stream)
       },
     )
   }
 
-  #settle({ window, asked }: Stream, nowMs: number): void {
+  #settle({ window, asked }: Stream): void {
     try {
-      const outcome = window.take(nowMs)
+      const outcome = window.take()
       if (outcome === undefined) return
       if ('error' in outcome) asked.reject(outcome.error)
       else asked.resolve(outcome.response)

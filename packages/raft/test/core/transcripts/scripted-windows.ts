@@ -40,7 +40,7 @@ export class ScriptedWindows {
   }
 
   #settle(node: CoreHarness, { window, correlationId }: Stream): Effect[] {
-    const outcome = window.take(node.nowMs)
+    const outcome = window.take()
     if (outcome === undefined) return []
     if ('response' in outcome) return this.step(node, { type: 'response', correlationId, ...outcome })
     return this.step(node, { type: 'failure', correlationId, reason: outcome.error as DeliveryFailure })

@@ -14,9 +14,26 @@ const batchAt = (offset: number, highWatermark: number) => ({
 t.test('a wrong high watermark does not commit the batches of a later response', async (t) => {
   const window = new FetchWindow(1, 2, fetchAt(0))
   window.received(window.fetch(fetchAt(0), 0)[0]!, batchAt(0, 1_000), 0)
-  t.match(window.take(0), { response: { highWatermark: 1_000 } }, 'the core learns of a backlog')
+  t.match(window.take(), { response: { highWatermark: 1_000 } }, 'the core learns of a backlog')
   const [first, second] = window.fetch(fetchAt(1), 0)
   window.received(second!, batchAt(2, 2), 0)
   window.received(first!, batchAt(1, 1_000), 0)
-  t.match(window.take(0), { response: { highWatermark: 2, batches: { length: 2 } } })
+  t.match(window.take(), { response: { highWatermark: 2, batches: { length: 2 } } })
+})
+
+t.test('a part that answers a spare fetch is timed from that fetch, and ends the stream', async (t) => {
+  const window = new FetchWindow(1, 2, fetchAt(0))
+  window.received(window.fetch(fetchAt(0), 0)[0]!, batchAt(0, 0), 0)
+  window.take()
+  const [first, spare] = window.fetch(fetchAt(1), 0)
+  t.equal(window.take(), undefined)
+  window.received(first!, batchAt(1, 0), 200)
+  window.take()
+  const [late] = window.fetch(fetchAt(2), 350)
+  const batchPart = { batch: batch(2, 1), position: 0, totalBytes: 2 }
+  window.received(spare!, { ...batchAt(2, 0), batches: [], batchPart, heldMs: 30 }, 400)
+  t.match(window.take(), { response: { batchPart, transitMs: 370 } })
+  window.received(late!, batchAt(2, 0), 550)
+  t.equal(window.take(), undefined)
+  t.throws(() => window.fetch(fetchAt(2), 550), { name: 'InvariantError' })
 })
