@@ -65,7 +65,7 @@ export interface BeginQuorumEpochRequest extends Envelope {
 export interface EndQuorumEpochRequest extends Envelope {
   readonly type: 'end-quorum-epoch'
   readonly leaderId: NodeId
-  /** Voters: first those that are fit to lead and have caught up, and among equals the one with the longest log. */
+  /** Voters: first those that are fit to lead and have caught up, and among equals the one with the longest log. A transfer names only its target, and the other voters wait for it. */
   readonly preferredSuccessors: readonly NodeId[]
 }
 

@@ -92,9 +92,10 @@ export interface RaftNode extends AsyncDisposable {
   /**
    * Transfers leadership to the voter `to`, or to the one with the longest log. Proposals are refused from the call on. This
    * node resigns once the target holds the whole committed log. If the target does not catch up within `electionTimeoutMs`,
-   * this node stays leader and the call rejects.
+   * this node stays leader and the call rejects. After the resignation, the other voters leave the target half of that time to
+   * ask for their votes.
    *
-   * @returns the new leader, which may differ from `to` if another voter won the election
+   * @returns the new leader, which may differ from `to` if the target is down or takes longer
    * @throws RAFT_NOT_LEADER, RAFT_TRANSFER_FAILED (this node may still lead: see `leadership`), RAFT_CLOSED, RAFT_FAILED
    */
   transferLeadership(to?: NodeId): Promise<NodeId>

@@ -8,6 +8,7 @@ import type {
 } from '../messages.ts'
 import { fetchRequestProblem, requestProblem } from './claims.ts'
 import { type ElectionRequest, needsConfirmation, senderOf } from './election/challenges.ts'
+import { otherTarget } from './election/head-start.ts'
 import { decideVote } from './election/votes.ts'
 import { onLeaderLeaving } from './follower/follower.ts'
 import { isVotePromised } from './follower/vote-promise.ts'
@@ -97,18 +98,22 @@ function handleElection(
   const sender = senderOf(request)
   const problem = requestProblem(replica, role, request)
   if (problem !== undefined) return invalid(replica, sender, problem)
+  const holdToAsk = (peer: NodeId): boolean => {
+    // ReadIndex changes nothing at its receiver, and every response to it carries the receiver's epoch and leader.
+    const question = { type: 'read-index', ...envelopeOfFollower(replica) } as const
+    const mayAsk = confirmation === undefined && peer !== config.id
+    return mayAsk && outbox.hold({ requestId, request, receivedMs: replica.now }, peer, question)
+  }
   // A node that promised not to vote does not enter the candidate's epoch either: it would leave its leader for nothing.
   if (request.type === 'vote' && isVotePromised(replica)) {
+    // A resignation ends the promise once it is confirmed. A successor that asks sooner must not lose for that.
+    if (role.name === 'follower' && outbox.holds('end-quorum-epoch') && holdToAsk(role.leaderId))
+      return undefined
     outbox.reply(requestId, { type: 'vote', granted: false, ...machine.envelope })
     return undefined
   }
-  if (needsConfirmation(replica, role, request, confirmation)) {
-    // ReadIndex changes nothing at its receiver, and every response to it carries the receiver's epoch and leader.
-    const question = { type: 'read-index', ...envelopeOfFollower(replica) } as const
-    const mayAsk = confirmation === undefined && sender !== config.id
-    const isHeld = mayAsk && outbox.hold({ requestId, request, receivedMs: replica.now }, sender, question)
-    return isHeld ? undefined : unconfirmed(replica, sender, request)
-  }
+  if (needsConfirmation(replica, role, request, confirmation))
+    return holdToAsk(sender) ? undefined : unconfirmed(replica, sender, request)
   machine.learn(request.epoch, request.type === 'vote' ? undefined : request.leaderId)
 
   if (request.type === 'vote') {
@@ -116,6 +121,13 @@ function handleElection(
     if (transition !== undefined) machine.become(transition)
     outbox.reply(requestId, { type: 'vote', granted, ...machine.envelope })
   } else if (request.type === 'end-quorum-epoch') {
+    // A refused fetch may have overtaken the resignation, and made this node ask for pre-votes.
+    if (
+      machine.role.name === 'prospective' &&
+      sender !== config.id &&
+      otherTarget(replica, request) !== undefined
+    )
+      machine.become({ to: 'follower', epoch: replica.epoch, leaderId: sender, inDoubt: true })
     if (machine.role.name === 'follower') onLeaderLeaving(replica, machine.role, request)
     outbox.reply(requestId, { type: request.type, ...machine.envelope })
   } else {

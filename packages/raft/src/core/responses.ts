@@ -10,6 +10,7 @@ import { meetQuorum } from './quorum-membership.ts'
 import type { SentRequest } from './state/outbox.ts'
 import { onFetchFailure, onFetchResponse } from './follower/follower.ts'
 import { onAnnounceFailure } from './leader/announcements.ts'
+import { onResignationFailure } from './leader/resignation.ts'
 import type { RoleMachine } from './role-machine.ts'
 import { onChunkResponse } from './follower/snapshot-pull.ts'
 import { probeEnded } from './election/unattached.ts'
@@ -89,7 +90,10 @@ function onValidResponse(
     case 'unattached':
       return probeEnded(replica, role, correlationId)
     case 'leader':
+      return
     case 'resigned':
+      if (sent.request.type === 'end-quorum-epoch' && response.error !== undefined)
+        onResignationFailure(replica, role, sent.to)
       return
   }
 }
@@ -122,6 +126,7 @@ function onSilence(
       if (sent.request.type === 'begin-quorum-epoch') onAnnounceFailure(replica, role, sent.to)
       return
     case 'resigned':
+      if (sent.request.type === 'end-quorum-epoch') onResignationFailure(replica, role, sent.to)
       return
   }
 }

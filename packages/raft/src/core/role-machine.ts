@@ -4,9 +4,8 @@ import type { RoleName } from '../status.ts'
 import { enterCandidate, enterProspective, tickElection } from './election/candidacy.ts'
 import { enterFollower, leaveFollower, followerDeadline, tickFollower } from './follower/follower.ts'
 import { enterLeader, leaveLeader, tickLeader } from './leader/leader.ts'
-import { preferredSuccessors } from './leader/transfer.ts'
+import { enterResigned } from './leader/resignation.ts'
 import { extendVotePromise } from './follower/vote-promise.ts'
-import { envelopeOfLeader } from './quorum-membership.ts'
 import type { Replica } from './state/replica.ts'
 import type { Role, Transition } from './state/roles.ts'
 import { enterUnattached, tickUnattached } from './election/unattached.ts'
@@ -155,27 +154,8 @@ export class RoleMachine {
         if (transition.epoch > replica.epoch) replica.enterEpoch(transition.epoch, undefined)
         return enterFollower(replica, transition.leaderId, transition.inDoubt)
       case 'resigned':
-        return this.#enterResigned(transition.successor)
-    }
-  }
-
-  /** Tells the voters that this leader resigns, and waits for a successor. */
-  #enterResigned(successor: NodeId | undefined): Role {
-    const { replica } = this
-    assertInvariant(this.#role.name === 'leader', 'only a leader resigns')
-    const { id, electionTimeoutMs } = replica.config
-    const successors = preferredSuccessors(replica, this.#role, successor)
-    for (const voter of replica.otherVoters()) {
-      replica.outbox.send(voter.id, {
-        type: 'end-quorum-epoch',
-        ...envelopeOfLeader(replica),
-        leaderId: id,
-        preferredSuccessors: successors,
-      })
-    }
-    return {
-      name: 'resigned',
-      deadlineMs: replica.now + replica.randomBetween(electionTimeoutMs, 2 * electionTimeoutMs),
+        assertInvariant(this.#role.name === 'leader', 'only a leader resigns')
+        return enterResigned(replica, this.#role, transition.successor)
     }
   }
 

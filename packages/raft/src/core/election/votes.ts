@@ -2,6 +2,7 @@ import type { NodeId, VoteRequest } from '../../messages.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Role, Transition } from '../state/roles.ts'
 import { sendVoteRequests } from './candidacy.ts'
+import { awaitedTarget } from './head-start.ts'
 
 /**
  * Decides a vote request (Raft §5.2, §5.4.1; KIP-996 for pre-votes). It does not check that the candidate is a voter: this node
@@ -16,7 +17,7 @@ export function decideVote(
   request: VoteRequest,
 ): { readonly granted: boolean; readonly transition?: Transition } {
   const mayGrant = request.preVote
-    ? !hearsLeader(replica, role) && !hasPriority(replica, role, request)
+    ? !hearsLeader(replica, role) && !hasPriority(replica, role, request) && !mustWait(replica, role, request)
     : mayVoteFor(replica, role, request)
   const isOfQuorum = replica.quorumId === undefined || replica.quorumId === request.quorumId
   const isUpToDate = replica.log.isUpToDate(request.lastEpoch, request.endOffset)
@@ -55,6 +56,12 @@ function hasPriority(replica: Replica, role: Role, request: VoteRequest): boolea
   const { lastEpoch, endOffset } = replica.log
   const equalLogs = request.lastEpoch === lastEpoch && request.endOffset === endOffset
   return role.name === 'prospective' && equalLogs && replica.config.id < request.candidateId
+}
+
+/** Whether the candidate would overtake a voter for which this node waits. */
+function mustWait(replica: Replica, role: Role, request: VoteRequest): boolean {
+  const target = awaitedTarget(replica, role)
+  return target !== undefined && target !== request.candidateId
 }
 
 /** After granting a pre-vote, this node delays its own election, so that it does not compete with that candidate. */

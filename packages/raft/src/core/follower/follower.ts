@@ -6,6 +6,7 @@ import { onLeaderGone, heardLeader, onLeaderGaveUp, onRefusal } from './leader-c
 import { extendVotePromise } from './vote-promise.ts'
 import { fatalProblem, onFatalResponse } from './fatal-responses.ts'
 import { fetchProblem } from '../claims.ts'
+import { awaitedTarget, headStartFor, otherTarget } from '../election/head-start.ts'
 import { warnOfAnswer, warnOfEmptyFetches } from '../warnings.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Follower, Transition } from '../state/roles.ts'
@@ -24,6 +25,7 @@ const maxEmptyResponses = 8
  * | nothing from the leader within the fetch timeout   | prospective (voter), unattached (observer) |
  * | the leader's process is gone, or it resigned| the same, after a short random pause |
  * | the leader resigned and named this node its successor | candidate           |
+ * | the leader resigned and named only another voter   | prospective, after that voter's head start |
  * | a higher epoch is heard of                         | follower, unattached   |
  *
  * @param inDoubt - the leader timed out before; until it responds, pre-votes are granted. Otherwise voters that lose their leader
@@ -37,6 +39,7 @@ export function enterFollower(replica: Replica, leaderId: NodeId, inDoubt = fals
     leaderGone: inDoubt,
     isSuccessor: false,
     hasYielded: false,
+    headStart: undefined,
     fetch: undefined,
     retryMs: -Infinity,
     pulling: false,
@@ -106,6 +109,8 @@ export function onFetchResponse(
   const fatal = fatalProblem(replica, response)
   if (fatal !== undefined) return onFatalResponse(replica, role, response, fatal)
   if (response.error !== undefined) return onRefusal(replica, role, response.error)
+  // The resignation has overtaken this response, which must not pass for a sign that the leader is back.
+  if (awaitedTarget(replica, role) !== undefined) return onRefusal(replica, role, 'NOT_LEADER')
   const problem = fetchProblem(replica, response)
   if (problem !== undefined) {
     role.retryMs = replica.now + replica.config.retryBackoffMs
@@ -172,7 +177,8 @@ export function onFetchFailure(
 }
 
 /**
- * The leader resigns. Its first named successor starts an election immediately, and the others a little later.
+ * The leader resigns. Its first named successor starts an election immediately, the other named ones a little later, and the
+ * rest after its head start.
  *
  * The successor skips the pre-vote. Pre-votes protect a live leader, and voters that have not seen the resignation yet would
  * only reject them.
@@ -182,5 +188,9 @@ export function onLeaderLeaving(replica: Replica, role: Follower, request: EndQu
   const hasQuorum = replica.voterHistory.quorumId !== undefined
   role.isSuccessor = hasQuorum && request.preferredSuccessors[0] === replica.config.id
   const pauseMs = role.isSuccessor ? 0 : replica.config.electionJitterMs + replica.electionBackoff()
+  const target = otherTarget(replica, request)
+  role.headStart = target === undefined ? undefined : (role.headStart ?? headStartFor(replica, target))
+  // This replaces the earlier deadline that a refused fetch has set.
+  if (role.headStart !== undefined) role.deadlineMs = role.headStart.untilMs + pauseMs
   onLeaderGaveUp(replica, role, pauseMs)
 }

@@ -7,6 +7,7 @@ import type { Follower } from '../state/roles.ts'
 export function heardLeader(replica: Replica, role: Follower): void {
   role.deadlineMs = replica.now + replica.config.fetchTimeoutMs
   role.leaderGone = role.hasYielded = false
+  role.headStart = undefined
   replica.lostElections = 0
   replica.leaderHeardMs = replica.now
 }
@@ -30,6 +31,6 @@ export function onLeaderGone(replica: Replica, role: Follower, standAfterMs: num
   const freeMs = isVotePromised(replica) ? replica.promisedUntilMs : replica.now
   role.leaderGone = true
   // Each refused fetch comes here, and must not shorten the time that this node has left to the others.
-  if (role.hasYielded && !role.isSuccessor) return
+  if (role.headStart !== undefined || (role.hasYielded && !role.isSuccessor)) return
   role.deadlineMs = Math.min(role.deadlineMs, freeMs + standAfterMs)
 }

@@ -23,16 +23,12 @@ export function bySuccession(
   return (a, b) => rank(b) - rank(a) || (b?.endOffset ?? 0) - (a?.endOffset ?? 0)
 }
 
-/** The order in which the other voters should start elections: the transfer target, then {@link bySuccession}. */
-export function preferredSuccessors(replica: Replica, role: Leader, chosen: NodeId | undefined): NodeId[] {
+/** The order in which the other voters should start elections: {@link bySuccession}. */
+export function preferredSuccessors(replica: Replica, role: Leader): NodeId[] {
   const compare = bySuccession(replica.now, replica.config.fetchTimeoutMs)
   return replica
     .otherVoters()
-    .toSorted(
-      (a, b) =>
-        Number(b.id === chosen) - Number(a.id === chosen) ||
-        compare(progressOfVoter(role, a), progressOfVoter(role, b)),
-    )
+    .toSorted((a, b) => compare(progressOfVoter(role, a), progressOfVoter(role, b)))
     .map(({ id }) => id)
 }
 
@@ -40,7 +36,7 @@ export function preferredSuccessors(replica: Replica, role: Leader, chosen: Node
  * Starts a leadership transfer (§3.10 of the Raft dissertation).
  *
  * Nothing is appended from now on. Once everything is committed and the target holds it, this leader resigns and names it as
- * the first successor. If that takes longer than an election timeout, the transfer is cancelled.
+ * the only successor. If that takes longer than an election timeout, the transfer is cancelled.
  */
 export function beginTransfer(replica: Replica, role: Leader, to: NodeId): void {
   assertInvariant(

@@ -77,6 +77,11 @@ export class Outbox {
     return true
   }
 
+  /** Whether a request of `type` is held. */
+  holds(type: RaftRequest['type']): boolean {
+    return [...this.#sent.values()].some(({ held }) => held?.request.type === type)
+  }
+
   /** Removes and returns the held requests of `type`. The questions about them stay in flight. */
   takeHeld(type: RaftRequest['type']): HeldRequest[] {
     const taken: HeldRequest[] = []

@@ -132,6 +132,8 @@ export interface Follower {
   isSuccessor: boolean
   /** This node is not fit to lead, and has postponed its election once. */
   hasYielded: boolean
+  /** The leader has resigned in favour of another voter. */
+  headStart: HeadStart | undefined
   /** The fetch in flight. */
   fetch: number | undefined
   /** The earliest time for the next fetch. */
@@ -148,9 +150,19 @@ export interface Follower {
   readRound: number
 }
 
+/** The time that the target of a transfer has to itself. See `head-start.ts`. */
+export interface HeadStart {
+  readonly target: NodeId
+  readonly untilMs: number
+}
+
 /** Resigned as the leader of this epoch. It never leads it again, so that an offset and an epoch identify one record. */
-interface Resigned {
+export interface Resigned {
   readonly name: 'resigned'
+  /** Set in a transfer, unless the resignation has failed to reach the target. */
+  headStart: HeadStart | undefined
+  /** The successors to name after such a failure. */
+  readonly reserves: readonly NodeId[]
   readonly deadlineMs: number
 }
 

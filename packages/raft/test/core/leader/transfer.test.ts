@@ -25,7 +25,7 @@ t.test(
     t.equal(node.core.role, 'resigned')
     t.match(
       requests(effects).filter(({ to }) => to === 3),
-      [{ request: { type: 'end-quorum-epoch', preferredSuccessors: [3, 2] } }],
+      [{ request: { type: 'end-quorum-epoch', preferredSuccessors: [3] } }],
       'node 3 stands first although node 2 has as much',
     )
   },
