@@ -52,6 +52,8 @@ export interface RaftStatus {
   readonly voters: readonly Voter[]
   /** Whether the record that names them is committed, as far as this node knows. */
   readonly areVotersCommitted: boolean
+  /** Present while a majority of empty voters waits for these others before it bootstraps a quorum: see `waitForAllVoters`. */
+  readonly awaitedVoters?: readonly NodeId[]
   /** The voter change in progress, on the leader. */
   readonly voterChange: VoterChangeStatus | undefined
   /** The candidate that this node voted for in its epoch. */

@@ -14,6 +14,7 @@ import { onFailure, onResponse } from './responses.ts'
 import { RoleMachine } from './role-machine.ts'
 import type { ReplicaProgress } from './state/roles.ts'
 import { onComplete, onRefused, onStored } from './follower/snapshot-pull.ts'
+import { awaitedVoters } from './election/bootstrap.ts'
 import { beginTransfer } from './leader/transfer.ts'
 import { beginVoterChange, cancelVoterChange } from './leader/voter-change.ts'
 import { type VoterChange } from './state/roles.ts'
@@ -83,6 +84,11 @@ export class Core {
   /** The quorum that this node belongs to, once it knows a committed record. */
   get quorumId(): string | undefined {
     return this.#replica.quorumId
+  }
+
+  /** See `RaftStatus.awaitedVoters`. @internal */
+  get awaitedVoters(): readonly NodeId[] {
+    return this.leaderId === undefined ? awaitedVoters(this.#replica) : []
   }
 
   /** The newest snapshot on this node's disk. */

@@ -7,6 +7,7 @@ import type {
   ReadIndexRequest,
 } from '../messages.ts'
 import { fetchRequestProblem, requestProblem } from './claims.ts'
+import { onRequestForOtherDisk } from './election/bootstrap.ts'
 import { type ElectionRequest, needsConfirmation, senderOf } from './election/challenges.ts'
 import { otherTarget } from './election/head-start.ts'
 import { decideVote } from './election/votes.ts'
@@ -93,9 +94,12 @@ function handleElection(
 ): RaftRefusal | undefined {
   const { replica, role } = machine
   const { outbox, config } = replica
-  if (request.epoch < replica.epoch) return 'FENCED_LEADER_EPOCH'
-  if (request.type !== 'end-quorum-epoch' && !isAddressedTo(replica, request)) return 'INVALID_VOTER_KEY'
   const sender = senderOf(request)
+  const isForOtherDisk = request.type !== 'end-quorum-epoch' && !isAddressedTo(replica, request)
+  if (isForOtherDisk && request.quorumId !== undefined)
+    onRequestForOtherDisk(replica, sender, request.quorumId)
+  if (request.epoch < replica.epoch) return 'FENCED_LEADER_EPOCH'
+  if (isForOtherDisk) return 'INVALID_VOTER_KEY'
   const problem = requestProblem(replica, role, request)
   if (problem !== undefined) return invalid(replica, sender, problem)
   const holdToAsk = (peer: NodeId): boolean => {

@@ -101,6 +101,13 @@ export function warnOfQuorum(replica: Replica, peer: NodeId): void {
   warn(replica, 'QUORUM_EXISTS', peer, `${what}: ${remedy}`)
 }
 
+/** A voter without a quorum gets requests from an existing one, and cannot reach every voter. */
+export function warnOfQuorumRequest(replica: Replica, peer: NodeId, quorumId: string): void {
+  const what = `node ${peer} of quorum ${quorumId} sends this voter requests for another directory, so it does not bootstrap a new quorum`
+  const remedy = `check the address of node ${peer}, or stop that node if its data is obsolete`
+  warn(replica, 'QUORUM_EXISTS', peer, `${what}: ${remedy}`)
+}
+
 /** This node bootstraps a quorum, although voters that may have a log have not responded. */
 export function warnOfBootstrap(replica: Replica, unheard: readonly NodeId[]): void {
   const what = `bootstrapping a new, empty quorum without a response from voter ${unheard.join(' or ')}`

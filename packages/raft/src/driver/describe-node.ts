@@ -32,7 +32,7 @@ export function describeNode({
 }: NodeParts): RaftStatus {
   const { id, directoryId, clusterId } = options
   const { voters, offset } = core.voterHistory
-  const { voterChange } = core
+  const { voterChange, awaitedVoters } = core
   return {
     id,
     directoryId,
@@ -45,6 +45,7 @@ export function describeNode({
     vote: core.vote,
     voters,
     areVotersCommitted: core.highWatermark > offset,
+    ...(awaitedVoters.length > 0 && { awaitedVoters }),
     voterChange: voterChange && {
       kind: voterChange.kind,
       voter: voterChange.voter,

@@ -6,6 +6,7 @@ import type { Replica } from '../state/replica.ts'
 import type { Candidate, Prospective, Transition } from '../state/roles.ts'
 import { majority } from '../voters/quorum.ts'
 import { warnOfBootstrap } from '../warnings.ts'
+import { waitsToBootstrap } from './bootstrap.ts'
 
 /**
  * Prospective: requests pre-votes in its current epoch.
@@ -78,6 +79,8 @@ export function countVote(
   const isThisElection = request.epoch === replica.epoch && request.preVote === (role.name === 'prospective')
   if (!isThisElection) return
   if (role.name === 'prospective' && answer !== 'silent') role.unheard.delete(voter)
+  if (answer !== 'silent') replica.silentVoters.delete(voter)
+  else if (replica.quorumId === undefined) replica.silentVoters.add(voter)
   if (answer === 'granted') {
     role.granted.add(voter)
     role.rejected.delete(voter)
@@ -89,23 +92,6 @@ export function countVote(
     const pauseMs = replica.config.electionJitterMs + replica.electionBackoff()
     role.deadlineMs = Math.min(role.deadlineMs, replica.now + pauseMs)
   }
-}
-
-/** Election timeouts for which an empty majority waits for the other voters: one of them may have a log and be slow to start. */
-const bootstrapTimeouts = 10
-
-/**
- * Whether a node with a majority of pre-votes must wait, because a quorum may exist. A majority that lost its disks can vote for an
- * empty log, while a voter that has not responded yet holds all the data.
- *
- * The wait counts only while a majority responds. If it ran out while this node was cut off, the first majority afterwards would
- * win a race against that voter's response.
- */
-function waitsToBootstrap(replica: Replica, role: Prospective): boolean {
-  if (replica.quorumId !== undefined || role.unheard.size === 0) return false
-  const { waitForAllVoters, electionTimeoutMs } = replica.config
-  replica.bootstrapMs = Math.min(replica.bootstrapMs, replica.now + bootstrapTimeouts * electionTimeoutMs)
-  return waitForAllVoters === true || replica.now < replica.bootstrapMs
 }
 
 /** Evaluates the election; called after every event that can decide it. */

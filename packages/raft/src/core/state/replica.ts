@@ -72,6 +72,10 @@ export class Replica {
   promisedUntilMs = -Infinity
   /** Until then, a quorum is bootstrapped only if all bootstrap voters have responded. Infinite while no majority responds. */
   bootstrapMs = Infinity
+  /** Until then, a request from an existing quorum holds up a bootstrap. See `bootstrap.ts`. */
+  suspectsQuorumUntilMs = -Infinity
+  /** Before this node has a quorum: the voters that failed to respond to its latest vote request. */
+  readonly silentVoters = new Set<NodeId>()
   /** Time of the current step, in milliseconds on the driver's monotonic clock. */
   now = 0
   /** Wall-clock milliseconds of the current step, for the timestamps of batches. */

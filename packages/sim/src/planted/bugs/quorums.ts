@@ -6,7 +6,7 @@ export const quorumBugs: readonly PlantedBug[] = [
     name: 'bootstraps a quorum before all bootstrap voters have responded',
     edits: [
       {
-        file: 'core/election/candidacy.ts',
+        file: 'core/election/bootstrap.ts',
         find: 'replica.now < replica.bootstrapMs',
         replace: 'replica.now < 0',
       },
