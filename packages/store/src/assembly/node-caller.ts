@@ -4,6 +4,7 @@ import type { StoreNodeOptions } from '../node/node-options.ts'
 import { Caller } from '../client/calls/caller.ts'
 import { forwardThrough } from '../node/rpc/forward-through.ts'
 import type { MigrationRunner } from '../node/schema/migration-runner.ts'
+import { healthOf } from '../problems/backend-health.ts'
 import type { Tracer } from '../client/calls/tracer.ts'
 
 /** The parts of a node that its own commands pass. */
@@ -36,6 +37,8 @@ export function nodeCaller(
     timeoutMs: commandTimeoutMs,
     offset,
     explain: () => {
+      const text = healthOf(ordering)?.whyNoLeader?.()
+      if (text !== undefined) return { text, cause: undefined }
       const cause = ordering.appendFailure
       return cause && { text: `cannot append to the log: ${cause.message}`, cause }
     },

@@ -1,5 +1,6 @@
 import { type Clock, sleep } from '@quorate/base'
 import { noLeaderError } from '../client/calls/node-errors.ts'
+import { healthOf } from '../problems/backend-health.ts'
 import type { Ordering } from '../protocol/ordering.ts'
 
 /** The deadline of {@link confirmed}. */
@@ -37,7 +38,7 @@ export async function confirmed(
       } catch (cause) {
         signal?.throwIfAborted()
         assertOpen()
-        if (either.signal.aborted) throw noLeaderError(cause)
+        if (either.signal.aborted) throw noLeaderError(cause, healthOf(ordering)?.whyNoLeader?.())
         // The leader may be about to change.
         await sleep(clock, retryMs, signal)
       }

@@ -7,6 +7,8 @@ export interface BackendHealth {
   readonly isReady: () => boolean
   /** True until a node that began without records has caught up once, even across restarts. @default it has the log when it opens */
   readonly isEmpty?: () => boolean
+  /** For the message of STORE_NO_LEADER, if the backend knows the cause. */
+  readonly whyNoLeader?: () => string | undefined
   /** See `RaftStatus.pendingWrite`. @default the log is not on this node's disk */
   readonly pendingWrite?: () => number | undefined
   /** See `SharedLog.wallTime`. */

@@ -30,3 +30,9 @@ t.test('a transfer to a voter that never wins is refused', async (t) => {
     { code: 'STORE_MEMBERS_REFUSED', message: /node 2 was elected/ },
   )
 })
+
+t.test('a transfer to a voter that never wins causes three elections', async (t) => {
+  let elections = 0
+  await t.rejects(transfer(() => 1 + (++elections % 2)))
+  t.equal(elections, 3)
+})

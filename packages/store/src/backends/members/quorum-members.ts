@@ -2,6 +2,7 @@ import type { Clock } from '@quorate/base'
 import { anonymousObserver, type RaftNode } from '@quorate/raft'
 import type { Address } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
+import { bootstrapWait } from './bootstrap-wait.ts'
 import { removeVoter, requestFromLeader, exchange } from './leader-request.ts'
 import { answerOnLeader } from './leader-members.ts'
 import type { Members } from '../../protocol/members.ts'
@@ -63,7 +64,8 @@ export class QuorumMembers implements Members {
   }
 
   #request(request: MembersRequest): Promise<unknown> {
-    return requestFromLeader({ ...this.#options, ask: (asked) => this.#ask(asked) }, request)
+    const whyNoLeader = (): string | undefined => bootstrapWait(this.#options.raft.status())
+    return requestFromLeader({ ...this.#options, whyNoLeader, ask: (asked) => this.#ask(asked) }, request)
   }
 
   async #ask(request: MembersRequest): Promise<MembersReply> {

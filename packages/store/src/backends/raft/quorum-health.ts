@@ -1,6 +1,7 @@
 import type { NodeId, RaftStatus } from '@quorate/raft'
 import { bounds, type Trouble } from '../../problems/problem.ts'
 import { votes } from '../../protocol/quorum-view.ts'
+import { bootstrapWait } from '../members/bootstrap-wait.ts'
 import { notAVoter } from '../members/check-peers.ts'
 
 /** What a node knows about its part in a quorum, beside Raft's status. */
@@ -22,7 +23,9 @@ const transferStallMs = 20_000
 export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generator<Trouble, void, undefined> {
   const { id, leaderId, appliedOffset, highWatermark } = status
   if (!hasWorkingLeader(status)) {
-    const message = `node ${id} has no leader that works; check that a majority of the voters runs, and that the nodes reach each other`
+    const advice =
+      bootstrapWait(status) ?? 'check that a majority of the voters runs, and that the nodes reach each other'
+    const message = `node ${id} has no leader that works; ${advice}`
     yield { code: 'STORE_NO_LEADER', message, afterMs: bounds.outageMs }
   }
   if (leaderId !== undefined && facts.isListed && !votes(status)) {

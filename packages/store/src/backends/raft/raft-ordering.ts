@@ -24,6 +24,7 @@ import { StoreError } from '../../errors.ts'
 import { beginsPurge, continuesTransaction } from '../../protocol/batch-codec.ts'
 import { purgeLog } from '../purge-log.ts'
 import { autoJoin } from '../members/auto-join.ts'
+import { bootstrapWait } from '../members/bootstrap-wait.ts'
 import { checkPeers, watchPeers } from '../members/check-peers.ts'
 import { answerOnLeader } from '../members/leader-members.ts'
 import type { Members } from '../../protocol/members.ts'
@@ -91,6 +92,7 @@ export class RaftOrdering implements Ordering {
       troubles: () => this.#troubles(),
       isReady: () => this.#isReady,
       isEmpty: () => this.raft.status().appliedOffset < Math.max(1, this.#caughtUpAt),
+      whyNoLeader: () => this.#raft && bootstrapWait(this.#raft.status()),
       pendingWrite: () => this.#raft?.status().pendingWrite,
     })
     this.#fail = failed.resolve

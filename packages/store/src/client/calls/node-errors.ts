@@ -23,8 +23,11 @@ export function closed(): StoreError {
 }
 
 /** STORE_NO_LEADER, for a read barrier that timed out. */
-export function noLeaderError(cause: unknown): StoreError {
-  const message = 'no leader is available to confirm the read; check that a majority of the voters is running'
+export function noLeaderError(
+  cause: unknown,
+  advice: string = 'check that a majority of the voters is running',
+): StoreError {
+  const message = `no leader is available to confirm the read; ${advice}`
   return new StoreError('STORE_NO_LEADER', message, {}, { cause })
 }
 

@@ -1,0 +1,28 @@
+// Virtual time.
+// STORE_NO_LEADER advised starting a majority, although one was running and waited for the last voter.
+import { setTimeout } from 'node:timers/promises'
+import t from 'tap'
+import { threeNodes } from '../support/three-nodes.ts'
+import { definition } from '../support/virtual-quorum.ts'
+
+t.test('STORE_NO_LEADER names the voter for which a bootstrap waits', async (t) => {
+  const { open } = await threeNodes(t)
+  const waits = { code: 'STORE_NO_LEADER', message: /the new quorum waits for voter 3;/ }
+  const lacksMajority = { code: 'STORE_NO_LEADER', message: /a majority of the voters is running$/ }
+  const first = await open(1, definition, { waitForPeers: true })
+  await t.rejects(first.barrier(), lacksMajority)
+
+  const second = await open(2, definition, { waitForPeers: true })
+  for (const node of [second, first]) {
+    await t.rejects(node.barrier(), waits)
+    await t.rejects(node.execute.stamp({}), waits)
+    await t.rejects(node.members.list(), waits)
+    t.match((await node.status()).problems, [waits])
+  }
+
+  const third = await open(3, definition)
+  await first.barrier()
+  await Promise.all([second.close(), third.close()])
+  await setTimeout(1_000)
+  await t.rejects(first.barrier(), lacksMajority)
+})
