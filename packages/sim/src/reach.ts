@@ -36,6 +36,7 @@ const commonReachNames = [
   'reads',
   'readsRefused',
   'transfers',
+  'unequalTransfers',
   'snapshotsCompleted',
   'snapshotsLoaded',
   'snapshotsNamed',

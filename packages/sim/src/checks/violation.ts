@@ -84,6 +84,7 @@ export type Rule =
   | 'a leader whose disk stalls resigns'
   | 'a leader without a quorum resigns'
   | 'a leader with a quorum stays'
+  | 'a transfer reaches a healthy target'
   | 'a healed majority makes progress'
   | 'every message fits the frame limit'
   | 'stalled work is reported'

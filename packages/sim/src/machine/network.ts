@@ -91,6 +91,8 @@ interface Delivery {
 export class SimulatedNetwork {
   faults: MessageFaults
   tampering: Tampering | undefined
+  /** Milliseconds that each message between two nodes takes, in addition to its random delay. */
+  distanceMs: ((from: NodeId, to: NodeId) => number) | undefined
   /** Without them, every request has a working connection. */
   connections: Connections | undefined
   readonly links: Links | undefined
@@ -280,7 +282,7 @@ export class SimulatedNetwork {
       reach.messagesLost += 1
       return onLost(from, to)
     }
-    time.setTimer(delayMs, () => {
+    time.setTimer(delayMs + (this.distanceMs?.(from, to) ?? 0), () => {
       if (!this.#blocked.has(linkOf(from, to))) return arrive()
       reach.messagesBlocked += 1
       onLost(from, to)

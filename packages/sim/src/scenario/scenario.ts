@@ -16,6 +16,7 @@ import { registers } from '../registers/registers.ts'
 import type { Profile } from './profiles.ts'
 import { recover } from './recover.ts'
 import { type SwarmConfiguration, swarm } from './swarm.ts'
+import { checkTransfers } from './unequal-transfers.ts'
 
 /** What a run was, for the reader of a failure and for counting what was reached. */
 export interface ScenarioReport {
@@ -72,6 +73,7 @@ export async function runScenario(
   if (configuration.losesMajority) await loseMajority(context)
   await cluster.application.afterRun?.()
   if (configuration.losesMajority && context.random.chance(0.25)) await wipeWithPrefix(context)
+  if (application === registers && !hasLiar) await checkTransfers(context)
   cluster.reach.elections = cluster.safety.elections
   return reportOf(seed, configuration.profile, cluster)
 }

@@ -135,6 +135,17 @@ export const electionBugs: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'gives the target of a transfer no head start',
+    edits: [
+      {
+        file: 'core/leader/resignation.ts',
+        find: 'hasTarget ? [target] : successors',
+        replace: 'hasTarget ? [target, ...successors.filter((other) => other !== target)] : successors',
+      },
+      { file: 'core/election/head-start.ts', find: 'now + config.electionTimeoutMs / 2', replace: 'now' },
+    ],
+  },
+  {
     name: 'counts pre-votes as votes',
     edits: [{ file: 'core/election/candidacy.ts', find: 'if (!isThisElection) return', replace: '' }],
   },
