@@ -79,7 +79,8 @@ export interface NodeOptions {
   readonly start?: 'bootstrap' | 'join'
   /**
    * Makes the first election of a new cluster wait until all `controllers` have responded. Without it, a majority with empty directories
-   * bootstraps after ten election timeouts, even if an absent controller has the metadata. @default false
+   * bootstraps after ten election timeouts, even if an absent controller has the metadata. It waits for no voter outside `controllers`, so
+   * update that option after adding voters. @default false
    */
   readonly waitForPeers?: boolean | undefined
   /** Failure domain of a broker. @default none */

@@ -169,6 +169,7 @@ export interface MemberOptions extends Partial<DirectoryOptions> {
   /**
    * Makes the first election of a new cluster wait until every node in `peers` has responded. Without it, a majority of empty
    * nodes bootstraps after ten election timeouts, even if an absent peer already has data. Set it on every voter.
+   * It waits for no voter outside `peers`, so update that option after adding voters.
    * @default false
    */
   readonly waitForPeers?: boolean
