@@ -105,19 +105,24 @@ function handleElection(
   const holdToAsk = (peer: NodeId): boolean => {
     // ReadIndex changes nothing at its receiver, and every response to it carries the receiver's epoch and leader.
     const question = { type: 'read-index', ...envelopeOfFollower(replica) } as const
-    const mayAsk = confirmation === undefined && peer !== config.id
-    return mayAsk && outbox.hold({ requestId, request, receivedMs: replica.now }, peer, question)
+    return peer !== config.id && outbox.hold({ requestId, request, receivedMs: replica.now }, peer, question)
   }
   // A node that promised not to vote does not enter the candidate's epoch either: it would leave its leader for nothing.
   if (request.type === 'vote' && isVotePromised(replica)) {
     // A resignation ends the promise once it is confirmed. A successor that asks sooner must not lose for that.
-    if (role.name === 'follower' && outbox.holds('end-quorum-epoch') && holdToAsk(role.leaderId))
+    const mayHaveResigned = confirmation === undefined || confirmation.response?.error === 'NOT_LEADER'
+    if (
+      role.name === 'follower' &&
+      mayHaveResigned &&
+      outbox.holds('end-quorum-epoch') &&
+      holdToAsk(role.leaderId)
+    )
       return undefined
     outbox.reply(requestId, { type: 'vote', granted: false, ...machine.envelope })
     return undefined
   }
   if (needsConfirmation(replica, role, request, confirmation))
-    return holdToAsk(sender) ? undefined : unconfirmed(replica, sender, request)
+    return confirmation === undefined && holdToAsk(sender) ? undefined : unconfirmed(replica, sender, request)
   machine.learn(request.epoch, request.type === 'vote' ? undefined : request.leaderId)
 
   if (request.type === 'vote') {

@@ -9,6 +9,7 @@ import { hearsLeader } from './election/votes.ts'
 import { meetQuorum } from './quorum-membership.ts'
 import type { SentRequest } from './state/outbox.ts'
 import { onFetchFailure, onFetchResponse } from './follower/follower.ts'
+import { endVotePromise } from './follower/vote-promise.ts'
 import { onAnnounceFailure } from './leader/announcements.ts'
 import { onResignationFailure } from './leader/resignation.ts'
 import type { RoleMachine } from './role-machine.ts'
@@ -58,6 +59,9 @@ function takeEnvelope(machine: RoleMachine, sent: SentRequest, response: RaftRes
     return false
   }
   meetQuorum(replica, machine.role, sent, response)
+  // A leader that has left its epoch has no lease. Its resignation is refused from now on, and cannot end the promise.
+  const { role } = machine
+  if (role.name === 'follower' && role.leaderId === sent.to && epoch > replica.epoch) endVotePromise(replica)
   machine.learn(epoch, response.leaderId)
   return true
 }

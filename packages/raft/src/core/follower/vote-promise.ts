@@ -8,7 +8,8 @@ import type { Replica } from '../state/replica.ts'
  * so the leader counts the lease from then, shortened by the maximum clock drift. Times of different clocks are never compared.
  *
  * A refused connection does not end a promise: it justifies a pre-vote, but may come from a firewall. A starting node does not
- * know what it promised, so it withholds its vote for a full duration. A leader that resigns releases its followers.
+ * know what it promised, so it withholds its vote for a full duration. A leader that resigns, or responds from a later epoch,
+ * releases its followers.
  */
 export function extendVotePromise(replica: Replica): void {
   const { readLease } = replica.config

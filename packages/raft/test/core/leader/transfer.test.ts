@@ -1,7 +1,7 @@
 import t from 'tap'
 import { refusal } from '../../../src/core/refusals.ts'
 import type { EndQuorumEpochRequest } from '../../../src/messages.ts'
-import { CoreHarness, replies, requests } from '../harness.ts'
+import { CoreHarness, fetched, replies, requests, voteRequest } from '../harness.ts'
 
 const payload = { payload: new Uint8Array([1]), count: 1, attributes: 0, timestampMs: 0 }
 
@@ -105,4 +105,33 @@ t.test('the resignation of an old leader is ignored while another is followed', 
   t.match(replies(effects), [{ type: 'end-quorum-epoch', error: 'FENCED_LEADER_EPOCH' }])
   t.equal(node.core.role, 'follower')
   t.equal(node.core.epoch, 2)
+})
+
+/** A follower with a lease gets the vote request of the target, node 3, before it has confirmed the resignation. */
+function promisedVoter() {
+  const node = new CoreHarness({ config: { readLease: { durationMs: 500, maxClockDriftRatio: 0.1 } } })
+  node.answer(node.follow(1), 2, fetched(1, []))
+  const aboutResignation = node.request(endQuorumEpoch([3]))
+  const aboutVote = node.request({ ...voteRequest, epoch: 2, candidateId: 3, candidateDirectoryId: 'd3' })
+  return { node, aboutResignation, aboutVote }
+}
+
+t.test('a promise ends when the leader responds from a later epoch', async (t) => {
+  const { node, aboutVote } = promisedVoter()
+  const fenced = refusal('read-index', { error: 'FENCED_LEADER_EPOCH', epoch: 2 }, 0)
+  t.match(replies(node.answer(aboutVote, 2, fenced)), [{ type: 'vote', granted: true }])
+})
+
+t.test('a vote request stays held until the resignation is confirmed', async (t) => {
+  const { node, aboutResignation, aboutVote } = promisedVoter()
+  const resigned = refusal('read-index', { error: 'NOT_LEADER', epoch: 1 }, 0)
+  const again = node.answer(aboutVote, 2, resigned)
+  node.answer(aboutResignation, 2, resigned)
+  t.match(replies(node.answer(again, 2, resigned)), [{ type: 'vote', granted: true }])
+})
+
+t.test('a promise holds if the leader denies the resignation', async (t) => {
+  const { node, aboutVote } = promisedVoter()
+  const leads = { type: 'read-index', epoch: 1, leaderId: 2, offset: 0 } as const
+  t.match(replies(node.answer(aboutVote, 2, leads)), [{ type: 'vote', granted: false, epoch: 1 }])
 })
