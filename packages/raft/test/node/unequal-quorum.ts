@@ -43,7 +43,11 @@ export async function unequalQuorum(t: Test, layout: Layout) {
         async request(to, request, limits) {
           const oneWayMs = far.includes(id) === far.includes(to) ? 0.5 : roundTripMs / 2
           await sleep(clock, oneWayMs + extraMs(to, request))
-          return inner.request(to, request, limits).finally(() => sleep(clock, oneWayMs))
+          try {
+            return await inner.request(to, request, limits)
+          } finally {
+            await sleep(clock, oneWayMs)
+          }
         },
       },
       ...tuning,

@@ -73,9 +73,10 @@ export async function runScenario(
   if (configuration.losesMajority) await loseMajority(context)
   await cluster.application.afterRun?.()
   if (configuration.losesMajority && context.random.chance(0.25)) await wipeWithPrefix(context)
-  if (application === registers && !hasLiar) await checkTransfers(context)
+  const transferEvents = application === registers && !hasLiar ? await checkTransfers(context) : 0
   cluster.reach.elections = cluster.safety.elections
-  return reportOf(seed, configuration.profile, cluster)
+  const report = reportOf(seed, configuration.profile, cluster)
+  return { ...report, events: report.events + transferEvents }
 }
 
 /** The report of a run that has ended. */

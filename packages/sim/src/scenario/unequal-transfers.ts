@@ -11,14 +11,17 @@ const transfers = 3
  * Moves the leadership among healthy voters with unequal links and disks. Each transfer must elect its target in the next epoch.
  *
  * This takes a new cluster, because the rule holds only without faults, and with timeouts that suit the distances.
+ *
+ * @returns the number of its events
  */
-export async function checkTransfers({ cluster: { options, reach }, random }: FaultContext): Promise<void> {
+export async function checkTransfers({ cluster: { options, reach }, random }: FaultContext): Promise<number> {
   const cluster = new Cluster({
     seed: options.seed,
     ...(options.print && { print: options.print }),
     voters: random.pick([3, 5]),
     observers: 0,
-    application: registers,
+    // The waits of the state machines scale with this value. A long one would make a leader hand over by itself.
+    application: (environment) => registers({ ...environment, fetchTimeoutMs: 100 }),
     namesDirectories: true,
     tuning: { fetchTimeoutMs: 2_000, ...(random.chance(0.3) && { readLease: {} }) },
     pipeliningRate: random.pick([0, 0.7, 1]),
@@ -42,10 +45,11 @@ export async function checkTransfers({ cluster: { options, reach }, random }: Fa
       await cluster.run(random.between(0, 20))
     }
     const { leader, nodes } = cluster
-    if (leader === undefined) continue
+    check(leader !== undefined, 'a leader with a quorum stays', () => 'healthy voters have no leader')
     await transfer(cluster, leader, random.pick(nodes.filter((node) => node !== leader)))
     reach.unequalTransfers += 1
   }
+  return cluster.monitor.events.events
 }
 
 async function transfer(cluster: Cluster, leader: SimulatedNode, target: SimulatedNode): Promise<void> {
