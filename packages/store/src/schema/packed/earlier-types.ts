@@ -1,5 +1,12 @@
 import { areDisjoint, fieldNamed, misreadingOf } from './type-changes.ts'
-import { type Container, type NamedField, optionsAt, type TypeRef, type TypeTable } from './value-type.ts'
+import {
+  type Container,
+  mayLack,
+  type NamedField,
+  optionsAt,
+  type TypeRef,
+  type TypeTable,
+} from './value-type.ts'
 
 /**
  * How the type `now` would misread values of the type `earlier`, through a field, an option or a default that `last` lacks.
@@ -59,7 +66,7 @@ export function revivedProblemOf(earlier: TypeTable, last: TypeTable, now: TypeT
       if (kept.length > 0) return undefined
       const former = field.formerNames?.find((name) => fieldNamed(stored, name))
       if (former !== undefined) return ` was renamed from ${former}`
-      return isRequired ? ' is new, and is required or has a default' : undefined
+      return mayLack(now, field) ? undefined : ' is new, and is required or has a default'
     }
     if (kept.length === 0) return misreadingOf(earlier, before.type, now, field.type)
     const gainsDefault = isRequired && field.hasDefault && !kept.some(({ hasDefault }) => hasDefault)

@@ -8,6 +8,7 @@ export interface PackedPlace {
   readonly positions: readonly number[]
   /** The same for messages. It continues the name of the field. */
   readonly path: string
+  readonly schema: Schema
   readonly type: TypeTable
 }
 
@@ -15,17 +16,19 @@ export interface PackedPlace {
 export function packedPlacesIn(schema: Schema, outer: readonly Schema[] = []): PackedPlace[] {
   if (isPacked(schema)) {
     const type = typeTableOf(schema)
-    return type[0]!.every((option) => option === 'undeclared') ? [] : [{ positions: [], path: '', type }]
+    return type[0]!.every((option) => option === 'undeclared')
+      ? []
+      : [{ positions: [], path: '', schema, type }]
   }
   // z.json() is recursive, and not packed.
   if (outer.includes(schema)) return []
   return childrenOf(schema).flatMap(([step, child], position) => {
     const places = packedPlacesIn(child, [...outer, schema])
     if (step === undefined) return places
-    return places.map(({ positions, path, type }) => ({
+    return places.map(({ positions, path, ...place }) => ({
+      ...place,
       positions: [position, ...positions],
       path: `.${step === '[]' || step === '{}' ? '*' : step}${path}`,
-      type,
     }))
   })
 }

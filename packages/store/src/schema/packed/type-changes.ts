@@ -2,6 +2,7 @@ import {
   type Container,
   includes,
   kindOf,
+  mayLack,
   type NamedField,
   type Option,
   optionsAt,
@@ -181,10 +182,10 @@ class Comparison {
     for (const field of now.fields)
       note(field.name, this.#ofField(was, field) ?? this.#ofDefault(was, now, field))
     const added = now.fields.find(({ name }) => fieldNamed(was, name) === undefined)
-    for (const { name, type } of was.fields) {
+    for (const { name, type, mayBeAbsent } of was.fields) {
       if (fieldNamed(now, name) !== undefined) continue
       this.forgetsField = true
-      this.dropsRequired ||= !optionsAt(this.#was, type).includes('undefined')
+      this.dropsRequired ||= !mayBeAbsent && !optionsAt(this.#was, type).includes('undefined')
       if (added !== undefined) this.suspects.push({ within: signatureOf(now), name, change: 'replaced' })
       note(name, added === undefined ? this.#ofUnnamed(type, now, true) : ` was replaced by ${added.name}`)
     }
@@ -204,7 +205,8 @@ class Comparison {
     return ' was optional, and now has a default'
   }
 
-  #ofField(was: Container, { name, type, formerNames, hasDefault }: NamedField): string | undefined {
+  #ofField(was: Container, field: NamedField): string | undefined {
+    const { name, type, formerNames, hasDefault } = field
     const before = fieldNamed(was, name)
     const former = formerNames?.find(
       (each) => !before?.formerNames?.includes(each) && (fieldNamed(was, each) ?? was.rest) !== undefined,
@@ -212,8 +214,7 @@ class Comparison {
     this.hasFoundRename ||= former !== undefined
     if (former !== undefined) return ` was renamed from ${former}`
     if (before !== undefined) return this.ofTypes(before.type, type)
-    if (!optionsAt(this.#now, type).includes('undefined'))
-      return hasDefault ? ' is new and has a default' : ' is new and required'
+    if (!mayLack(this.#now, field)) return hasDefault ? ' is new and has a default' : ' is new and required'
     if (was.rest === undefined) return undefined
     if (was.kind === 'array' || !(was.hasKeyRule ?? optionsAt(this.#was, was.rest).includes('any')))
       return this.ofTypes(was.rest, type)

@@ -7,6 +7,7 @@ import {
   type Container,
   kindOf,
   literalOf,
+  mayLack,
   type NamedField,
   optionsAt,
   typeName,
@@ -49,7 +50,7 @@ class CheckBuilder {
   readonly #fallbacks = new Map<TypeRef, readonly Schema[]>()
 
   constructor(schema: Schema, mode: 'strict' | 'lenient' | 'warning', suspects: readonly Suspect[]) {
-    this.#table = typeTableOf(schema, this.#fallbacks)
+    this.#table = typeTableOf(schema, { fallbacks: this.#fallbacks })
     this.#isStrict = mode === 'strict'
     this.#allowsAnyLiteral = mode === 'warning'
     this.#suspects = suspects
@@ -159,15 +160,16 @@ class CheckBuilder {
     }
   }
 
-  #ofField({ name, type, formerNames = [] }: NamedField, names: ReadonlySet<string>): ValueCheck {
+  #ofField(field: NamedField, names: ReadonlySet<string>): ValueCheck {
+    const { name, type, formerNames = [] } = field
     const check = this.ofType(type)
     const former = formerNames.filter((each) => this.#isStrict || !names.has(each))
-    const needsKey = this.#isStrict && !optionsAt(this.#table, type).includes('undefined')
     return (value) => {
       for (const each of former)
         if (Object.hasOwn(value as Entries, each)) return `.${name} is stored under its former name ${each}`
       const hasKey = Object.hasOwn(value as Entries, name)
-      const problem = hasKey ? check((value as Entries)[name]) : needsKey ? ' is missing' : check(undefined)
+      if (!hasKey && this.#isStrict && !mayLack(this.#table, field)) return `.${name} is missing`
+      const problem = check(hasKey ? (value as Entries)[name] : undefined)
       return problem && `.${name}${problem}`
     }
   }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { formerNamesOf } from '../definition/migration.ts'
-import { classOf, defOf, resolved, type Schema } from '../zod/walk.ts'
+import { childrenOf, classOf, defOf, resolved, type Schema } from '../zod/walk.ts'
 
 /**
  * The output type of a schema as plain data, without its refinements. The first entry is the type of the whole value. Types
@@ -40,24 +40,47 @@ export interface NamedField<Ref = TypeRef> {
   readonly hasDefault?: true | undefined
   /** The field is an optional input of a transform, so a stored value may lack it although its type does not say so. */
   readonly mayBeAbsent?: true | undefined
+  /** Whether its output for an absent input is `undefined`. It runs the transform, so call it only before a refusal. JSON omits it. */
+  readonly staysAbsent?: (() => boolean) | undefined
 }
 
 /** The schemas that one value satisfies: several within an intersection. */
 type AllOf = readonly Schema[]
 
-/**
- * Describes the outputs of a schema. It calls no default, transform or refinement.
- *
- * @param fallbacks - receives the schemas with a default or a `catch`, by type. zod does not hold their values to that type
- */
-export function typeTableOf(root: Schema, fallbacks?: Map<TypeRef, readonly Schema[]>): TypeTable {
+/** Options of {@link typeTableOf}. */
+interface TableOptions {
+  /** Receives the schemas with a default or a `catch`, by type. zod does not hold their values to that type. */
+  readonly fallbacks?: Map<TypeRef, readonly Schema[]>
+  /** Gives the table that release 0.10 computed, for its checksum. It has an entry for each schema, and takes defaults from `optin`. */
+  readonly isLegacy?: boolean
+}
+
+/** Describes the outputs of a schema. It calls no default, transform or refinement. */
+export function typeTableOf(root: Schema, { fallbacks, isLegacy = false }: TableOptions = {}): TypeTable {
   const table: (readonly Option[])[] = []
   const ids = new Map<Schema, number>()
   const indexes = new Map<string, number>()
-  const refOf = (given: AllOf): TypeRef => {
+
+  function idOf(schemas: AllOf = []): string {
+    const targets = schemas.map((each) => (!isLegacy && defOf(each).type === 'lazy' ? resolved(each) : each))
+    for (const schema of targets) if (!ids.has(schema)) ids.set(schema, ids.size)
+    return targets.map((schema) => ids.get(schema)).join()
+  }
+
+  function contentOf(option: Option<AllOf>): unknown {
+    if (typeof option === 'string') return option
+    return {
+      ...option,
+      fields: option.fields.map((field) => ({ ...field, type: idOf(field.type) })),
+      rest: idOf(option.rest),
+      key: idOf(option.key),
+      restKeys: option.restKeys && idOf([option.restKeys()]),
+    }
+  }
+
+  function refOf(given: AllOf): TypeRef {
     const schemas = [...new Set(given)]
-    for (const schema of schemas) if (!ids.has(schema)) ids.set(schema, ids.size)
-    const id = schemas.map((schema) => ids.get(schema)).join()
+    const id = idOf(schemas)
     const known = indexes.get(id)
     if (known !== undefined) return known
     const found: Schema[] = []
@@ -66,30 +89,63 @@ export function typeTableOf(root: Schema, fallbacks?: Map<TypeRef, readonly Sche
       fallbacks?.set(options, found)
       return options
     }
-    const index = table.push([]) - 1
-    indexes.set(id, index)
+    // Each `Node.optional()` is another schema. An entry for each would repeat every option of `Node`.
+    const content = isLegacy ? id : JSON.stringify([options.map(contentOf), fallbacks && idOf(found)])
+    const same = indexes.get(content)
+    const index = same ?? table.push([]) - 1
+    indexes.set(id, index).set(content, index)
+    if (same !== undefined) return same
     fallbacks?.set(index, found)
     table[index] = options.map((option) => (typeof option === 'string' ? option : linked(option)))
     return index
   }
-  const linked = (container: Container<AllOf>): Container => ({
-    ...container,
-    fields: container.fields.map((field) => {
-      const type = refOf(field.type)
-      const isUndeclared = typeof type !== 'number' && type.includes('undeclared')
-      const mayBeAbsent = isUndeclared && field.type.every((schema) => schema._zod.optin === 'optional')
-      return { ...field, type, mayBeAbsent: mayBeAbsent || undefined }
-    }),
-    rest: container.rest && refOf(container.rest),
-    key: container.key && refOf(container.key),
-  })
+
+  function linked(container: Container<AllOf>): Container {
+    return {
+      ...container,
+      fields: container.fields.map(linkedField),
+      rest: container.rest && refOf(container.rest),
+      key: container.key && refOf(container.key),
+    }
+  }
+
+  function linkedField(field: NamedField<AllOf>): NamedField {
+    const type = refOf(field.type)
+    const inputs = field.type.map((schema) => schema._zod.optin)
+    const hasDefault = isLegacy && !inputs.includes('defaulted') ? undefined : field.hasDefault
+    const isOptional = !hasDefault && inputs.every((input) => input === 'optional')
+    const isUndeclared = typeof type !== 'number' && type.includes('undeclared')
+    let staysAbsent: boolean | undefined
+    return {
+      ...field,
+      type,
+      hasDefault,
+      mayBeAbsent: (isOptional && isUndeclared) || undefined,
+      staysAbsent: isOptional ? () => (staysAbsent ??= field.type.every(keepsUndefined)) : undefined,
+    }
+  }
+
   refOf([root])
   return table
+}
+
+function keepsUndefined(schema: Schema): boolean {
+  try {
+    return z.parse(schema, undefined) === undefined
+  } catch {
+    // The caller reports the field as required.
+    return false
+  }
 }
 
 /** The options of the type that `ref` stands for. */
 export function optionsAt(table: TypeTable, ref: TypeRef): readonly Option[] {
   return typeof ref === 'number' ? table[ref]! : ref
+}
+
+/** Whether a stored value that lacks `field` is read correctly. The transform of a recorded type cannot be asked. */
+export function mayLack(table: TypeTable, { type, staysAbsent, mayBeAbsent }: NamedField): boolean {
+  return optionsAt(table, type).includes('undefined') || (staysAbsent?.() ?? mayBeAbsent ?? false)
 }
 
 /** The option that has only this primitive value. */
@@ -152,7 +208,7 @@ function optionsOf(schema: Schema, outer: readonly Schema[], fallbacks: Schema[]
       return []
     case 'literal':
     case 'enum':
-      return [...schema._zod.values!].map(literalOf)
+      return valuesOf(schema).map(literalOf)
     case 'any':
     case 'unknown':
       return ['any', 'undefined']
@@ -184,12 +240,34 @@ function optionsOf(schema: Schema, outer: readonly Schema[], fallbacks: Schema[]
     case 'map':
       return [{ kind: 'map', fields: [], rest: [def.valueType], key: [def.keyType] }]
     case 'object':
-      return [{ kind: 'object', fields: Object.entries(def.shape).map(fieldOf), rest: restOf(def.catchall) }]
+      return [{ kind: 'object', fields: fieldsOf(def), rest: restOf(def.catchall) }]
     case 'record':
       return [recordOf(def)]
     default:
       return [classKinds.get(classOf(schema)) ?? 'undeclared']
   }
+}
+
+/** Before zod 4.5, `z.partialRecord` removes the values from its copy of the key schema. */
+function valuesOf(schema: Schema): z.core.util.Primitive[] {
+  return [...(schema._zod.values ?? z.core.clone(schema)._zod.values!)]
+}
+
+const objectFields = new WeakMap<object, readonly NamedField<AllOf>[]>()
+
+/** zod 4.0 calls the getters of a shape on every access, and recursion is recognized by identity. */
+function fieldsOf(def: z.core.$ZodObjectDef): readonly NamedField<AllOf>[] {
+  if (!objectFields.has(def)) objectFields.set(def, Object.entries(def.shape).map(fieldOf))
+  return objectFields.get(def)!
+}
+
+/** Before zod 4.5, `optin` is 'optional' for a default too. A type must not change with the version of zod. */
+function isDefaulted(schema: Schema, outer: readonly Schema[] = []): boolean {
+  if (schema._zod.optin !== 'optional' || outer.includes(schema)) return schema._zod.optin === 'defaulted'
+  const def = defOf(schema)
+  if (def.type === 'default' || def.type === 'prefault') return true
+  const inputs = def.type === 'pipe' ? [def.in] : childrenOf(schema).map(([, child]) => child)
+  return inputs.some((input) => isDefaulted(input, [...outer, schema]))
 }
 
 function fieldOf([name, schema]: readonly [string, Schema]): NamedField<AllOf> {
@@ -198,7 +276,7 @@ function fieldOf([name, schema]: readonly [string, Schema]): NamedField<AllOf> {
     name,
     type: [schema],
     formerNames: formerNames.length > 0 ? formerNames : undefined,
-    hasDefault: schema._zod.optin === 'defaulted' || undefined,
+    hasDefault: isDefaulted(schema) || undefined,
   }
 }
 

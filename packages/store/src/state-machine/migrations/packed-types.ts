@@ -1,15 +1,10 @@
-import { crc32 } from 'node:zlib'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { changeAdvice, latestFields, latestVersion } from '../../schema/evolution/outline-changes.ts'
-import { revivedProblemOf } from '../../schema/packed/earlier-types.ts'
-import { packedPlacesIn } from '../../schema/packed/packed-places.ts'
 import { type TypeChange, typeChangeOf, wideningOf } from '../../schema/packed/type-changes.ts'
 import type { TypeTable } from '../../schema/packed/value-type.ts'
-import type { Schema } from '../../schema/zod/walk.ts'
 import { DataHandler } from '../parts/data-handler.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
-import { TableHandler } from '../parts/table-handler.ts'
-import { MigratingTableHandler } from './migrating-table-handler.ts'
+import { hasWritten, type Place, placesOf, unsafeChange } from './packed-place.ts'
 import { PackedRecords } from './packed-records.ts'
 import {
   decodeRecordedSchema,
@@ -25,19 +20,6 @@ const maxEarlierTypes = 16
 type TypedOutline = Readonly<
   Record<string, Outline[string] & { readonly packed?: Readonly<Record<string, TypeTable>> }>
 >
-
-/** A packed value of this definition. */
-interface Place {
-  /** The record id, the version and the positions, as in `10.3/0/2/1`. */
-  readonly key: string
-  readonly id: string
-  readonly version: number
-  /** The position of the field that holds it. */
-  readonly field: number
-  readonly name: string
-  readonly type: TypeTable
-  readonly checksum: string
-}
 
 /**
  * Compares the types inside the packed values of a definition with the recorded ones.
@@ -63,7 +45,10 @@ export class PackedTypes {
   get outline(): Outline {
     const outline: Record<string, TypedOutline[string]> = { ...this.#outline }
     for (const { id, key, type } of this.#places)
-      outline[id] = { ...outline[id]!, packed: { ...outline[id]!.packed, [key]: type } }
+      outline[id] = {
+        ...outline[id]!,
+        packed: { ...outline[id]!.packed, [key]: JSON.parse(JSON.stringify(type)) as TypeTable },
+      }
     return outline
   }
 
@@ -85,9 +70,15 @@ export class PackedTypes {
   unprovenRecords(recorded: string | undefined): PackedRecords | undefined {
     if (this.#places.length === 0) return undefined
     const { outline, packed } = decodeRecordedSchema(recorded ?? '{}')
-    const places = this.#places.filter(({ id, key, field, type, checksum }) => {
+    const places = this.#places.filter((place) => {
+      const { id, key, field, type } = place
       const was = packed[key]
-      if (was !== undefined) return !was.writers.includes(checksum) && wideningOf(was.type, type)?.typesKey
+      if (was !== undefined)
+        return (
+          !was.writers.includes(place.checksum) &&
+          wideningOf(was.type, type)?.typesKey &&
+          !hasWritten(place, was)
+        )
       const part = outline[id]
       return part === undefined ? recorded === undefined : field < latestFields(part).length
     })
@@ -186,47 +177,4 @@ function earlierTypes(was: RecordedType, type: TypeTable): TypeTable[] {
   return [...distinct.values()]
     .filter((each) => wideningOf(each, type)?.forgetsField ?? true)
     .slice(-maxEarlierTypes)
-}
-
-/** The change from the recorded type, unless it is a widening, a rollback, or omits only optional fields and enum values. */
-function unsafeChange({ key, type, checksum }: Place, { packed }: RecordedSchema): TypeChange | undefined {
-  const was = packed[key]
-  if (was === undefined || was.writers.at(-1) === checksum) return undefined
-  for (const earlier of was.writers.includes(checksum) ? [] : (was.earlier ?? [])) {
-    const problem = revivedProblemOf(earlier, was.type, type)
-    if (problem !== undefined)
-      return { problem, isNarrowing: false, onlyOmits: false, isHarmless: false, suspects: [] }
-  }
-  const change = typeChangeOf(was.type, type)
-  if (change === undefined) return undefined
-  const { isNarrowing, onlyOmits } = change
-  const isAccepted = was.writers.includes(checksum) ? isNarrowing || onlyOmits : isNarrowing && onlyOmits
-  return isAccepted ? undefined : change
-}
-
-function placesOf(handler: PartHandler): Place[] {
-  const id = handler.slot.ids.join('.')
-  return fieldsByVersion(handler).flatMap((fields, version) =>
-    fields.flatMap(({ name, schema }, field) =>
-      packedPlacesIn(schema!).map(({ positions, path, type }) => {
-        const text = JSON.stringify(type)
-        return {
-          key: [id, version, field, ...positions].join('/'),
-          id,
-          version,
-          field,
-          name: `${handler.slot.name}${name && `.${name}`}${path}`,
-          type: JSON.parse(text) as TypeTable,
-          checksum: crc32(text).toString(36),
-        }
-      }),
-    ),
-  )
-}
-
-function fieldsByVersion(handler: PartHandler): (readonly { name: string; schema?: Schema }[])[] {
-  const { part } = handler.slot
-  if (part.kind === 'value') return [[{ name: '', schema: part.schema as Schema }]]
-  if (handler instanceof MigratingTableHandler) return handler.versions.map(({ fields }) => fields.fields)
-  return handler instanceof TableHandler || handler instanceof DataHandler ? [handler.fields.fields] : []
 }
