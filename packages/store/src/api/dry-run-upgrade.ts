@@ -62,7 +62,8 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
     throw new TypeError(`dryRunUpgrade: maxListed must be an integer from 0, not ${String(maxListed)}`)
   const node = nodeOf(store, 'dryRunUpgrade')
   const { engine, clock } = node.parts
-  const { schema, events: catalog } = engineOf<Next>(next)
+  const upgraded = engineOf<Next>(next)
+  const { schema, events: catalog } = upgraded
   await node.confirm(signal && { signal })
   const replicated = { ...node.replicated(), unfinished: [] }
   const { state, memberSchemas } = replicated
@@ -72,8 +73,9 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
   try {
     schema.assertCompatible(recorded)
     schema.assertPackedTypes(recorded)
+    await node.eventTypes.dryRun(upgraded, recorded, signal)
   } catch (error) {
-    if (!(error instanceof StoreError)) throw error
+    if (!(error instanceof StoreError) || error.code !== 'STORE_DEFINITION_CHANGED') throw error
     return { ok: false, ...report, problems: error.details['problems'] as string[] }
   }
   const run = schema.dryRun(recorded)

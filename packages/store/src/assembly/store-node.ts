@@ -47,7 +47,7 @@ import { Observer } from '../node/metrics/observer.ts'
 import { StoreMeter } from '../node/metrics/store-meter.ts'
 import { Replica, type Step } from '../node/replica/replica.ts'
 import { MigrationRunner } from '../node/schema/migration-runner.ts'
-import { checkPackedEvents } from '../node/schema/check-packed-events.ts'
+import { EventTypeGuard } from '../node/schema/event-type-guard.ts'
 import { SchemaGuard } from '../node/schema/schema-guard.ts'
 import { NodeTables } from '../node/tables/node-tables.ts'
 import type { Store } from './store.ts'
@@ -90,6 +90,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly commands: Pick<Caller, 'call'>
   readonly survey: ConsumerSurvey
   readonly projections: Projections
+  readonly eventTypes: EventTypeGuard
   readonly loading: LoadGate = new LoadGate({
     barrier: () => this.confirm(),
     isPartlyRestored: () => this.#replica.isPartlyRestored,
@@ -121,6 +122,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #catchUp: CatchUp
   readonly #status: NodeStatus
   #term: LeaderTerm | undefined
+  /** This node's own leadership, while it waits for {@link eventTypes}. */
+  #held: Leadership | undefined
 
   constructor(given: StoreNodeOptions<D>) {
     const options = partOptions(given)
@@ -199,11 +202,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
       barrier: (signal?: AbortSignal) => this.confirm(signal && { signal }),
       ended: () => this.#lifetime.ended,
     }
-    const history = new EventHistory({ ...shared, milestones: this.#published.milestones })
+    const { milestones } = this.#published
+    const history = new EventHistory({ ...shared, milestones })
+    const eventTypes = (this.eventTypes = new EventTypeGuard({ ...shared, milestones, history }))
     const purges = (this.#purges = new Purges(shared, history.indexer))
     this.eventHistory = Object.assign(history, { disk: this.#disk, purges })
     const onMisfit = (error: Error): void => this.#lifetime.fail(error)
-    const catchUp = (this.#catchUp = new CatchUp({ ...shared, guard: this.#schema, onMisfit }))
+    const catchUp = (this.#catchUp = new CatchUp({ ...shared, guard: this.#schema, eventTypes, onMisfit }))
     const parts = { replica: this.#replica, history, purges, migrations: this.#migrations, meter }
     const survey = (this.survey = new ConsumerSurvey({ ...shared, reader: history.reader }))
     const changes = (this.#changes = new ChangeServer({ ...shared, published: this.#published }))
@@ -243,7 +248,14 @@ export class StoreNode<D extends Definition> implements Store<D> {
       ...survey.troubles(),
     ])
     const replicated = (): Replicated => this.replicated()
-    this.#commands = nodeCommands(options, { ...parts, caller: this.#caller, replicated, time, tracer })
+    this.#commands = nodeCommands(options, {
+      ...parts,
+      caller: this.#caller,
+      replicated,
+      time,
+      tracer,
+      hasAcceptedTypes: () => eventTypes.hasAccepted,
+    })
     this.commands = this.#commands.caller
     const { reader } = this.eventHistory
     const own = {
@@ -305,6 +317,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     }
     this.loading.replayed(healthOf(ordering)?.isEmpty?.() === true)
     this.eventHistory.start()
+    this.eventTypes.start()
     this.#purges.local?.start()
     this.#status.opened()
     this.#consumers.measure(() => this.survey.maxLagMs())
@@ -313,6 +326,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     // A member of a quorum may still be catching up. It is checked when it becomes the leader.
     if (ordering.members === undefined) this.assertComplete()
     await this.#schema.opened(() => this.confirm())
+    await this.eventTypes.decide(false)
     const { engine, logger } = this.#given
     warnOfAddedChanges(this.#replica.folded.memberSchemas.get(recordedSchemaId), engine.outline, logger)
   }
@@ -515,9 +529,12 @@ export class StoreNode<D extends Definition> implements Store<D> {
   #leadership(leadership: Leadership): void {
     // The store may have been closed while it was opening.
     if (this.#lifetime.ended !== undefined) return
+    this.#held = undefined
     if (leadership.isOwn) {
       this.assertComplete()
       this.#schema.caughtUp()
+      const deciding = this.eventTypes.decide(true)
+      if (deciding !== undefined) return this.#leadAfter(deciding, leadership)
     }
     this.loading.leadership(leadership.isOwn)
     this.#term?.end()
@@ -528,6 +545,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       tracer: this.#tracer,
       time: this.#time,
       restoredAt: () => this.restoredAt,
+      hasAcceptedTypes: () => this.eventTypes.hasAccepted,
       periodic: this.#status.periodic,
       disk: this.#disk,
       tables: this.#tables.store,
@@ -546,18 +564,20 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#catchUp.leadership(leadership.leaderId)
     this.#changes.leadership(leadership.leaderId)
     this.#given.archiver?.leadership(leadership.isOwn, leadership.leaderId !== undefined)
-    if (this.#term === undefined) return
-    const stored = {
-      replica: this.#replica,
-      history: this.eventHistory,
-      milestones: this.#published.milestones,
-    }
-    void checkPackedEvents({ ...options, ...stored }, this.#term.signal)
+    if (this.#term !== undefined) void this.eventTypes.lead(this.#term)
+  }
+
+  #leadAfter(deciding: Promise<void>, leadership: Leadership): void {
+    this.#held = leadership
+    deciding
+      .then(() => this.#held === leadership && this.#leadership(leadership))
+      .catch((error: unknown) => this.#lifetime.fail(error as Error))
   }
 
   #onStep(step: Step): void {
     this.#meter?.folded(step.state.offset - this.offset, step.records)
     this.#schema.applied()
+    this.eventTypes.applied(this.#term)
     this.#published.add(step)
     this.#onPublished(step.state)
   }
@@ -565,6 +585,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   #onLoaded(state: State): void {
     this.#time.passed(this.#replica.folded.last.now, true)
     this.#schema.applied()
+    this.eventTypes.applied(this.#term)
     this.#auditor.reached(state)
     this.#published.reset(state)
     this.#changes.reset()
@@ -598,6 +619,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   #end(why: StoreError): void {
     this.#status.closing()
     this.#catchUp.leadership(undefined)
+    this.eventTypes.close(why)
     this.#caller.close(why)
     this.#auditor.leadership(undefined)
     this.#migrations.stop()

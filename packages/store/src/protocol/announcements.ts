@@ -2,6 +2,7 @@ import type { Announcement } from './batch-codec.ts'
 import { VarintReader, writeBytes, writeVarint } from '../schema/bytes/varint.ts'
 import type { Machine } from '../state-machine/machine.ts'
 import type { State } from '../state-machine/image/state.ts'
+import type { SchemaWriter } from '../state-machine/migrations/schema-check.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import { PeerSchema } from '../schema/evolution/peer-schema.ts'
 import type { Outline } from '../schema/codecs/shape.ts'
@@ -26,8 +27,9 @@ export function schemaUpdate(
   memberSchemas: ReadonlyMap<number, string>,
   state: State,
   hasPassedRules = false,
+  writer?: SchemaWriter,
 ): Announcement | undefined {
-  const outline = engine.schema.update(memberSchemas.get(recordedSchemaId), state, hasPassedRules)
+  const outline = engine.schema.update(memberSchemas.get(recordedSchemaId), state, hasPassedRules, writer)
   return outline === undefined ? undefined : { nodeId: recordedSchemaId, outline }
 }
 
@@ -45,14 +47,24 @@ export interface MemberFacts {
   /** The checksum of its definition, with the rules. */
   readonly definition?: unknown
   readonly maxImageBytes?: unknown
+  /** The checksum of its packed types, if the stored events have accepted them and the log has not recorded them yet. */
+  readonly 'accepted-1'?: unknown
 }
 
 /** What a member announces: the outline of its definition with some more keys, which earlier releases ignore. */
 export function announcementOf(
   { outline, schema }: Pick<Machine, 'outline' | 'schema'>,
   maxImageBytes?: number,
+  hasAccepted = false,
 ): string {
-  return JSON.stringify({ ...outline, features, definition: schema.checksum, maxImageBytes })
+  const accepted = hasAccepted ? schema.packed.checksum : undefined
+  return JSON.stringify({
+    ...outline,
+    features,
+    definition: schema.checksum,
+    maxImageBytes,
+    'accepted-1': accepted,
+  })
 }
 
 /** The facts of each member that has announced itself. */

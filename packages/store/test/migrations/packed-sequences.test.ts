@@ -2,6 +2,8 @@
 import t from 'tap'
 import { z } from 'zod'
 import { renamedFrom } from '../../src/index.ts'
+import { engineOf } from '../../src/state-machine/engine.ts'
+import { decodeRecordedSchema } from '../../src/state-machine/migrations/recorded-schema.ts'
 import { holding, type Kind, open } from '../support/packed.ts'
 import { inMemory } from '../support/versions.ts'
 
@@ -57,6 +59,26 @@ const opened: Readonly<Record<string, Sequence>> = {
     object({ is: a }),
     object({ is: a }).or(object({ is: literal('c'), x: n })),
   ],
+  'the rollback of null and a removed enum value': [
+    { e: 'a', s: 'a' },
+    object({ e: a.or(b), s }),
+    object({ e: a, s: s.nullable() }),
+    object({ e: a.or(b), s }),
+  ],
+  'the rollback of an option and a dropped field': [
+    { s: 'a' },
+    object({ s, note }),
+    object({ s: s.or(n) }),
+    object({ s, note }),
+  ],
+  'an optional field with a transform': [{}, object({}), object({ note: note.transform((x) => x?.trim()) })],
+  'such a field after a dropped one, and its own removal': [
+    { s: 'a' },
+    object({ s, count }),
+    object({ s }),
+    object({ s, note: s.nullish().transform((x) => x ?? undefined) }),
+    object({ s: note }),
+  ],
   'an object split into a union': [
     { is: 'a' },
     object({ is: a.or(b) }),
@@ -88,6 +110,11 @@ const refused: Readonly<Record<string, Sequence>> = {
     {},
     object({ count }),
     object({ count: n.default(1).transform(Math.round) }),
+  ],
+  'a new field whose transform supplies a default': [
+    {},
+    object({}),
+    object({ note: note.transform((x) => x ?? 'a') }),
   ],
   'a default in place of a transform': [
     {},
@@ -126,4 +153,19 @@ t.test('a dropped field of an event cannot return with another type or name', as
   t.equal(await run('event', [...dropped, object({ count, note })]), 'opened')
   t.equal(await run('event', [...dropped, object({ count, note: count })]), 'refused')
   t.equal(await run('event', [...dropped, object({ count, remark: renamedFrom('note', note) })]), 'refused')
+})
+
+/** Whether the types alone accept each schema in turn, as on a node without the events. */
+function fitByTypes(...schemas: z.ZodType[]): boolean {
+  let recorded: string | undefined
+  return schemas.every((each) => {
+    const { schema, empty } = engineOf(holding('event', z.set(each), { writes: 'output' }))
+    recorded = schema.update(recorded, empty, true) ?? recorded
+    return schema.packed.eventProblems(decodeRecordedSchema(recorded!)).length === 0
+  })
+}
+
+t.test('these changes of an event need no stored events', async (t) => {
+  for (const [name, [, ...schemas]] of Object.entries(opened)) t.ok(fitByTypes(...schemas), name)
+  for (const [name, [, ...schemas]] of Object.entries(refused)) t.notOk(fitByTypes(...schemas), name)
 })

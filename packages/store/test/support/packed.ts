@@ -1,4 +1,4 @@
-import { silentLogger } from '@quorate/base'
+import { type Logger, silentLogger } from '@quorate/base'
 import { z } from 'zod'
 import { command, event, openStore, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
@@ -20,6 +20,42 @@ export function holding(kind: Kind, v: z.ZodType, options: Any = {}, id = 1): An
 /** Opens a definition of {@link holding}. */
 export async function open(definition: Any, place: Reopen, options: object = {}): Promise<Any> {
   return openStore(definition, { logger: silentLogger, ...(await place()), ...options })
+}
+
+/** Opens a definition of {@link holding}, writes these values, and closes it. */
+export async function deploy(definition: Any, place: Reopen, ...values: unknown[]): Promise<void> {
+  await using store = await open(definition, place)
+  for (const v of values) await store.execute.put({ v })
+}
+
+/** The same place with more options. */
+export function withOptions(place: Reopen, options: object): Reopen {
+  return async () => ({ ...(await place()), ...options })
+}
+
+/** A logger that collects its warnings as `CODE message`. */
+export function collecting(): { readonly logger: Logger; readonly warnings: string[] } {
+  const warnings: string[] = []
+  return {
+    warnings,
+    logger: { ...silentLogger, warn: ({ code }: Any, text) => void warnings.push(`${code} ${text}`) },
+  }
+}
+
+/** A union of `count` kinds of block, each of which has blocks as its children. */
+export function blocks(count: number, text: z.ZodType = z.string()): z.ZodType {
+  const colour = z.enum(Array.from({ length: 10 }, (_, i) => `colour-${i}`))
+  const kinds = Array.from({ length: count }, (_, i) =>
+    z.object({
+      kind: z.literal(i),
+      text,
+      colour,
+      children: z.array(z.lazy(() => block)),
+      next: z.lazy(() => block).optional(),
+    }),
+  )
+  const block: z.ZodType = z.discriminatedUnion('kind', kinds as Any)
+  return block
 }
 
 /** Copies of the stored values of `v`, oldest first. */

@@ -12,6 +12,7 @@ import { endOf, lineagesIn } from '../../features/archive/read/lineages.ts'
 import { StoreError } from '../../errors.ts'
 import { Spool } from '../../client/events/spool.ts'
 import { type BackupContents, takeBackup } from '../../node/take-backup.ts'
+import { recordedSchemaId } from '../../protocol/announcements.ts'
 import { purgedAnswer } from '../../protocol/history/rejection.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
@@ -22,12 +23,19 @@ import { scratchPlace } from '../open/scratch-file.ts'
 import { ArchiveProgress } from './archive-progress.ts'
 import { type ArchiveSource, archiveSource } from './archive-source.ts'
 import { encodeBackup } from './backup-format.ts'
+import { assertFits, readBackup } from './read-backup.ts'
 import { RestoreRequests } from './restore-requests.ts'
 import { openBackup, type RestoreSource, type RestoreSourceOptions } from './restore-source.ts'
 
 type Options = RestoreSourceOptions & Pick<ValidOptions, 'clock' | 'random' | 'logger'>
 
 const maxListedErasures = 10_000
+
+const replayFailures: ReadonlySet<string | undefined> = new Set([
+  'STORE_SNAPSHOT_INVALID',
+  'STORE_FOLD_FAILED',
+  'STORE_RECORD_UNREADABLE',
+])
 
 /**
  * Turns a point of an archive into a verified backup. The chunks are replayed in a temporary store, so that the target is written
@@ -179,12 +187,25 @@ async function replay<D extends Definition>(
   options: Options,
 ): Promise<RestoreSource> {
   const { clock, random, logger, tableCacheBytes, signal } = options
+  // Only the restored point must fit the definition, because the chunks may repair the base.
   const open = ({ header, snapshot, history }: BackupContents, isLast: boolean): Promise<RestoreSource> =>
-    openBackup(engine, encodeBackup(header, snapshot, history), {
-      ...options,
-      onProgress: progress.ofBackup(isLast),
-    })
+    openBackup(
+      engine,
+      encodeBackup(header, snapshot, history),
+      {
+        ...options,
+        onProgress: progress.ofBackup(isLast),
+      },
+      isLast,
+    )
   if (route.steps.length === 0 && erasures === undefined) return open(contentsOf(objects, base), true)
+  // A definition that does not fit the base is the likely cause of a replay that fails, and has the better advice.
+  const explain = async (error: unknown): Promise<never> => {
+    if (!replayFailures.has(errorCode(error))) throw error
+    const { header, snapshot, history } = contentsOf(objects, base)
+    await readBackup(engine, encodeBackup(header, snapshot, history), signal, tableCacheBytes)
+    throw error
+  }
   await using start = await open(contentsOf(objects, base), false)
   const directory = await makeTemporaryDirectory('quorate-restore-')
   await using _ = { [Symbol.asyncDispose]: () => removeTemporaryDirectory(directory) }
@@ -212,7 +233,12 @@ async function replay<D extends Definition>(
     }
     await copy.written()
     const { offset, hash } = route.point
-    if (engine.migrations.isProvisional(node.replicated().state)) {
+    const reached = node.replicated()
+    const recorded = reached.memberSchemas.get(recordedSchemaId)
+    // A misfit would otherwise be reported as a divergence, or fail to be written.
+    engine.schema.assertCompatible(recorded)
+    await assertFits(engine, engine.schema.storedOutline(recorded, reached.state), reached)
+    if (engine.migrations.isProvisional(reached.state)) {
       const message = `at offset ${offset}, the store had not completed a migration of this definition; restore with the definition before it, or to a point after it`
       throw new StoreError('STORE_STATE_DIVERGED', message, { offset })
     }
@@ -238,7 +264,7 @@ async function replay<D extends Definition>(
   }).catch((error: unknown) => {
     // STORE_RESTORE_FAILED would blame the caller's target for a failure of the temporary store, so throw the cause.
     const { cause } = error as Error
-    throw errorCode(error) === 'STORE_RESTORE_FAILED' && cause instanceof StoreError ? cause : error
+    return explain(errorCode(error) === 'STORE_RESTORE_FAILED' && cause instanceof StoreError ? cause : error)
   })
   await store.close()
   return backup!

@@ -75,12 +75,14 @@ async function verified(
 /**
  * Verifies the checksums of a backup whose rows `engine` has written itself, and so need not load to check them.
  *
+ * @param mustFit - false takes any backup, because later writes follow that may repair what the definition rejects
  * @returns its state without any record, and the bytes of the snapshot before the records; undefined, early, for another backup
  * @throws what {@link verifyBackup} throws
  */
 export async function skimBackup(
   engine: Machine,
   from: AsyncIterable<Uint8Array>,
+  mustFit = true,
 ): Promise<(ReadBackup & { readonly startBytes: number }) | undefined> {
   const begun = new ByteWriter()
   let start: ReturnType<typeof readStart>
@@ -90,7 +92,8 @@ export async function skimBackup(
       if (part.kind !== 'snapshot' || start !== undefined) continue
       begun.raw(part.piece)
       start = readStart(engine, begun.bytes.subarray(0, begun.length))
-      if (start && !engine.schema.isCurrent(start.replicated.memberSchemas.get(recordedSchemaId))) break
+      if (start && mustFit && !engine.schema.isCurrent(start.replicated.memberSchemas.get(recordedSchemaId)))
+        break
     }
     return undefined
   } catch (error) {
@@ -121,16 +124,25 @@ export async function readBackup(
       return disk?.spill(reader.images)
     })
     const replicated = reader.finish()
-    const recorded = replicated.memberSchemas.get(recordedSchemaId)
-    // A rollback may lack what the newer definition added, as it may when it opens the store.
-    if (!engine.schema.hasWritten(recorded)) assertReadable(stored, engine)
-    let rows = 0
-    for (const _ of engine.schema.verify(recorded, replicated.state, false))
-      if (++rows % 1_000 === 0) await afterOthers()
+    await assertFits(engine, stored, replicated)
     return { info, replicated }
   } catch (error) {
     throw ofBackup(error)
   }
+}
+
+/** Checks a state that was written with the outline `stored` against the definition. @throws STORE_DEFINITION_CHANGED */
+export async function assertFits(
+  engine: Machine,
+  stored: Outline,
+  { memberSchemas, state }: Replicated,
+): Promise<void> {
+  const recorded = memberSchemas.get(recordedSchemaId)
+  // A rollback may lack what the newer definition added, as it may when it opens the store.
+  if (!engine.schema.hasWritten(recorded)) assertReadable(stored, engine)
+  engine.schema.assertEventTypes(recorded, state)
+  let rows = 0
+  for (const _ of engine.schema.verify(recorded, state, false)) if (++rows % 1_000 === 0) await afterOthers()
 }
 
 function ofBackup(error: unknown): unknown {

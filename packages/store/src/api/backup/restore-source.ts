@@ -32,15 +32,17 @@ export interface RestoreSource extends AsyncDisposable {
  * Verifies a backup. If the definition has disk tables and wrote the backup itself, the records stay in the file, and only the
  * target builds the tables. Otherwise the rows must be checked against the definition, so they are loaded first.
  *
+ * @param mustFit - see {@link skimBackup}
  * @throws what `verifyBackup` throws
  */
 export async function openBackup(
   engine: Machine,
   from: BackupSource,
   { signal, tableCacheBytes, onProgress }: RestoreSourceOptions,
+  mustFit = true,
 ): Promise<RestoreSource> {
-  const hasDiskTables = engine.diskTables.length > 0
-  const spooled = await spool(resolved(from), signal, hasDiskTables)
+  const skims = engine.diskTables.length > 0 || !mustFit
+  const spooled = await spool(resolved(from), signal, skims)
   const { source } = spooled
   const progress: { -readonly [Key in keyof RestoreProgress]: RestoreProgress[Key] } = {
     phase: 'verifying',
@@ -60,8 +62,10 @@ export async function openBackup(
     }
   }
   try {
-    const canSkim = hasDiskTables && typeof source === 'string'
-    const skimmed = canSkim ? await skimBackup(engine, counted(readSource(source, signal), 0)) : undefined
+    const canSkim = skims && typeof source === 'string'
+    const skimmed = canSkim
+      ? await skimBackup(engine, counted(readSource(source, signal), 0), mustFit)
+      : undefined
     const { info, replicated } =
       skimmed ?? (await readBackup(engine, counted(readSource(source, signal), 0), signal, tableCacheBytes))
     Object.assign(progress, { phase: 'writing', bytes: 0, totalBytes: info.bytes })

@@ -10,7 +10,7 @@ export interface Spooled extends AsyncDisposable {
 }
 
 /**
- * Copies a stream to a temporary file if it has a permanent history, or if `hasDiskTables`. A restore reads it once to verify it and once to write it, and
+ * Copies a stream to a temporary file if it has a permanent history, or if `needsFile`. A restore reads it once to verify it and once to write it, and
  * it need not fit into memory.
  *
  * @throws STORE_BACKUP_IO, the stream's error, the signal's reason
@@ -18,10 +18,10 @@ export interface Spooled extends AsyncDisposable {
 export async function spool(
   from: BackupSource,
   signal: AbortSignal | undefined,
-  hasDiskTables = false,
+  needsFile = false,
 ): Promise<Spooled> {
   const keep = async (): Promise<void> => undefined
-  if (typeof from === 'string' && !(hasDiskTables && (await isPipe(from))))
+  if (typeof from === 'string' && !(needsFile && (await isPipe(from))))
     return { source: from, [Symbol.asyncDispose]: keep }
   const rest = readSource(from, signal)
   const first: Uint8Array[] = []
@@ -42,7 +42,7 @@ export async function spool(
   }
   if (
     !first.every((piece) => piece instanceof Uint8Array) ||
-    !(hasDiskTables || hasHistory(Buffer.concat(first)))
+    !(needsFile || hasHistory(Buffer.concat(first)))
   )
     return { source: whole(), [Symbol.asyncDispose]: keep }
   const directory = await makeTemporaryDirectory('quorate-restore-')

@@ -1,4 +1,4 @@
-import { backoffMs, type Clock, raceSignal, type Random, sleep } from '@quorate/base'
+import { backoffMs, type Clock, raceSignal, type Logger, type Random, sleep } from '@quorate/base'
 import { firstCountedId, randomBatchId } from '../../protocol/ancestry.ts'
 import { schemaUpdate, withAnnouncements } from '../../protocol/announcements.ts'
 import { finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
@@ -21,7 +21,7 @@ import { type Committed, TransactionView, viewAfter, type Viewed, viewOf } from 
 /** Dependencies of a {@link TransactionCaller}. */
 export interface TransactionCallerOptions {
   readonly engine: Machine
-  readonly ordering: Pick<Ordering, 'confirm'>
+  readonly ordering: Pick<Ordering, 'confirm' | 'maxBatchBytes'>
   /** The caller's transaction, as the log backend sees it. */
   readonly transaction: OrderingTransaction
   /** This node's committed state. */
@@ -29,6 +29,9 @@ export interface TransactionCallerOptions {
   readonly restoredAt: () => number
   /** Whether the log keeps spans, or should begin to. */
   readonly wantsSpans: () => boolean
+  /** See `EventTypeGuard.hasAccepted`. */
+  readonly hasAcceptedTypes: () => boolean
+  readonly logger: Logger
   readonly taggers: Taggers
   readonly history: TransactionHistory
   readonly clock: Clock
@@ -187,11 +190,15 @@ export class TransactionCaller {
     hashes: readonly CallHashes[] | undefined,
     now: number,
   ): Viewed {
-    const { engine, random, taggers, wantsSpans } = this.#options
+    const { engine, random, taggers, wantsSpans, ordering, logger, hasAcceptedTypes } = this.#options
     const { state, answer } = decision
     const records = Buffer.from(this.#records.written())
     if (records.length === 0 && hashes === undefined) return before
-    const update = schemaUpdate(engine, before.memberSchemas, state)
+    // An entry holds four batches. One is left for the tags, the metadata and the receipts.
+    const fits = (bytes: number): boolean =>
+      bytes + records.length <= 3 * (ordering.maxBatchBytes ?? Infinity)
+    const writer = { hasAccepted: hasAcceptedTypes(), room: { fits, logger } }
+    const update = schemaUpdate(engine, before.memberSchemas, state, false, writer)
     const announced = update === undefined ? [] : [update]
     const tags = new TagWriter(engine.events, taggers)
     if (before.storesTags) tags.add(engine.events.written(records, before.state.offset), state.offset)

@@ -53,6 +53,12 @@ export class BatchRoom {
     )
   }
 
+  /** Whether a recorded schema of `bytes` fits one batch with a command's result, its receipt and its metadata. */
+  fitsSchema(bytes: number, result: Uint8Array, call: Call | undefined): boolean {
+    const beside = 2 * (result.length + 2 * hashBytes) + (call?.metadata.length ?? 0) + commandOverheadBytes
+    return this.refusalOf('the definition', bytes + beside) === undefined
+  }
+
   /** The log keeps the result of a command that writes, in case the command is repeated. @throws STORE_ANSWER_INVALID */
   assertResultFits(
     command: string,

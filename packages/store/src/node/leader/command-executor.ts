@@ -1,6 +1,7 @@
 import { isInstance, silentLogger, Turn } from '@quorate/base'
 import { type Announcement, Answered, type BatchId, finalBatch } from '../../protocol/batch-codec.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
+import type { Call } from '../../protocol/history/call-options.ts'
 import type { Request } from '../../state-machine/engine.ts'
 import { EntityPending } from '../../state-machine/entities/entity-reads.ts'
 import type { State } from '../../state-machine/image/state.ts'
@@ -133,6 +134,24 @@ export class CommandExecutor {
     return { executed, settle }
   }
 
+  /**
+   * The events up to `offset` have been checked against the packed types. Once the rows have too, this notes it in the log, unless
+   * a write has recorded the types by then. Without room for the note, the next start checks again.
+   */
+  noteCheck(offset: number): void {
+    this.#rules.whenDone(() => {
+      const { engine, disk } = this.#options
+      const { recorded } = this.#schemas
+      const hasEnded = this.#isOver || this.#sent.last.id === finalBatch
+      if (hasEnded || recorded === undefined || this.#newest.offset !== offset || disk?.isFull) return
+      const outline = engine.schema.withCheck(recorded, offset)
+      if (!this.#room.fitsSchema(Buffer.byteLength(outline), new Uint8Array(), undefined)) return
+      this.#sendIfUsed()
+      this.#record({ nodeId: recordedSchemaId, outline }, this.#batchAt(undefined))
+      this.#send()
+    })
+  }
+
   /** Resolves when every batch appended so far is committed or void. */
   drained(): Promise<void> {
     return this.#sent.drained()
@@ -206,7 +225,7 @@ export class CommandExecutor {
       this.#options.tracer?.executed(waiting, startMs)
       const { state, count, answer, again } = decision
       const writes = count > 0 || (request.options?.idempotencyKey !== undefined && !again)
-      const schema = writes ? this.#schemaUpdate(state) : undefined
+      const schema = writes ? this.#schemaUpdate(state, answer, request.options) : undefined
       if (count > 0 || schema !== undefined)
         this.#room.assertResultFits(request.command, answer, request.options, schema)
       if (request.options?.erase) disk?.admitToReserve()
@@ -288,8 +307,11 @@ export class CommandExecutor {
     if (refusal !== undefined) throw refusal
   }
 
-  #schemaUpdate(state: State): Announcement | undefined {
-    const update = schemaUpdate(this.#options.engine, this.#schemas.byNode, state, this.#rules.hasPassed)
+  #schemaUpdate(state: State, answer: Uint8Array, call: Call | undefined): Announcement | undefined {
+    const { engine, logger, hasAcceptedTypes } = this.#options
+    const room = { fits: (bytes: number) => this.#room.fitsSchema(bytes, answer, call), logger }
+    const writer = { hasAccepted: hasAcceptedTypes?.(), room }
+    const update = schemaUpdate(engine, this.#schemas.byNode, state, this.#rules.hasPassed, writer)
     const refusal = update && this.#room.refusalOf('the definition', Buffer.byteLength(update.outline))
     if (refusal !== undefined) throw refusal
     return update

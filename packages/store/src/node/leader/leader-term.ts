@@ -22,6 +22,7 @@ export interface LeaderTermOptions {
   readonly limits: ExecutorLimits
   readonly time: LogTime
   readonly restoredAt?: CommandExecutorOptions['restoredAt']
+  readonly hasAcceptedTypes?: CommandExecutorOptions['hasAcceptedTypes']
   readonly periodic: PeriodicHealth
   readonly disk?: DiskGuard | undefined
   readonly tables?: CommandExecutorOptions['tables']
@@ -59,6 +60,7 @@ export class LeaderTerm {
         time,
         up,
         restoredAt: options.restoredAt,
+        hasAcceptedTypes: options.hasAcceptedTypes,
         calls,
         disk,
         tables,

@@ -27,6 +27,8 @@ export class RuleCheck {
   readonly #options: RuleCheckOptions
   #cancel: (() => void) | undefined
   #warnedAtMs = -Infinity
+  #isDone = false
+  #onDone: (() => void) | undefined
 
   constructor(options: RuleCheckOptions) {
     this.#options = options
@@ -37,7 +39,14 @@ export class RuleCheck {
     this.stop()
     const { state, recorded } = this.#options.latest()
     this.hasPassed = false
+    this.#isDone = false
     this.#checkSome(this.#steps(recorded, state))
+  }
+
+  /** Calls `onDone` when every row has been checked, which may be at once. */
+  whenDone(onDone: () => void): void {
+    if (this.#isDone) onDone()
+    else this.#onDone = onDone
   }
 
   stop(): void {
@@ -53,6 +62,9 @@ export class RuleCheck {
       if (warning !== undefined) logger.warn({ code: 'STORE_RULE_VIOLATED' }, warning)
       yield undefined
     }
+    this.#isDone = true
+    this.#onDone?.()
+    this.#onDone = undefined
   }
 
   #checkSome(rows: Iterator<Violation | undefined, void>): void {

@@ -5,6 +5,7 @@ import { announceCommand, announcementOf, encodeAnnouncement } from '../../proto
 import type { PartOptions } from '../node-options.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Caller } from '../../client/calls/caller.ts'
+import type { EventTypeGuard } from './event-type-guard.ts'
 import type { SchemaGuard } from './schema-guard.ts'
 
 /** Dependencies of a {@link CatchUp}. */
@@ -15,6 +16,7 @@ export interface CatchUpOptions extends Pick<
   readonly replica: Pick<Replica, 'folded'>
   readonly caller: Pick<Caller, 'call'>
   readonly guard: SchemaGuard
+  readonly eventTypes: EventTypeGuard
   readonly barrier: () => Promise<unknown>
   /** The definition does not fit the stored data. */
   readonly onMisfit: (error: Error) => void
@@ -62,7 +64,7 @@ export class CatchUp {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    const { guard, barrier, onMisfit, clock, logger } = this.#options
+    const { guard, eventTypes, barrier, onMisfit, clock, logger } = this.#options
     // The log backend reports a node that cannot reach its leader, or that does not advance.
     while (
       !(await barrier().then(
@@ -76,6 +78,11 @@ export class CatchUp {
     try {
       if (!guard.verifyIfShort()) {
         await guard.verifyInSteps(signal)
+        if (signal.aborted) return
+      }
+      const deciding = eventTypes.decide(true)
+      if (deciding !== undefined) {
+        await deciding
         if (signal.aborted) return
       }
       guard.caughtUp()
@@ -96,11 +103,11 @@ export class CatchUp {
   }
 
   async #announce(): Promise<void> {
-    const { engine, ordering, limits, replica, caller } = this.#options
+    const { engine, ordering, limits, replica, caller, eventTypes } = this.#options
     const { nodeId } = ordering
     // Without an id or a member list, the announcement could never be withdrawn.
     if (nodeId < 0 || ordering.members === undefined) return
-    const outline = announcementOf(engine, limits.maxImageBytes)
+    const outline = announcementOf(engine, limits.maxImageBytes, eventTypes.hasAccepted)
     if (replica.folded.memberSchemas.get(nodeId) === outline) return
     await caller.call(announceCommand, encodeAnnouncement({ nodeId, outline }), () => undefined)
   }

@@ -29,8 +29,11 @@ export interface Suspect {
   /** The {@link signatureOf} its object in the new type. */
   readonly within: string
   readonly name: string
-  /** Another field has replaced it, it has gained a default, or it is new in an option of a union and has a default. */
-  readonly change: 'replaced' | 'defaulted' | 'appended'
+  /**
+   * Another field has replaced it, it has gained a default, or it is new in an option of a union and has a default. `closed`
+   * stands for the further elements of an array that has become a tuple.
+   */
+  readonly change: 'replaced' | 'defaulted' | 'appended' | 'closed'
 }
 
 /** What a widening leaves open. */
@@ -190,6 +193,8 @@ class Comparison {
       note(name, added === undefined ? this.#ofUnnamed(type, now, true) : ` was replaced by ${added.name}`)
     }
     this.dropsRequired ||= was.rest !== undefined && now.rest === undefined
+    if (was.kind === 'array' && was.rest !== undefined && now.rest === undefined)
+      this.suspects.push({ within: signatureOf(now), name: '*', change: 'closed' })
     if (was.key !== undefined) note('key', this.ofTypes(was.key, now.key!))
     if (was.rest !== undefined) note('*', this.#ofUnnamed(was.rest, now, false))
     return first

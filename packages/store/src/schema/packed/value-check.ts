@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { isInstance } from '@quorate/base/internal'
 import { z } from 'zod'
 import { defOf, type Schema } from '../zod/walk.ts'
-import { isEnum, signatureOf, type Suspect } from './type-changes.ts'
+import { isEnum, signatureOf, type Suspect, type TypeChange } from './type-changes.ts'
 import {
   type Container,
   kindOf,
@@ -34,9 +34,24 @@ export function valueCheckOf(
   return new CheckBuilder(schema, isStrict ? 'strict' : 'lenient', suspects).ofType(0)
 }
 
+/** The check that decides whether the stored values allow these changes inside `schema`. */
+export function changeCheckOf(schema: Schema, changes: readonly TypeChange[]): ValueCheck {
+  // After a narrowing, an unknown key is an optional field of the wider definition.
+  const isStrict = changes.some(({ isNarrowing, isHarmless }) => !isNarrowing && !isHarmless)
+  return valueCheckOf(
+    schema,
+    isStrict,
+    changes.flatMap(({ suspects }) => suspects),
+  )
+}
+
 /** The check behind a warning. It also accepts an enum value that has been removed, since that is read correctly. */
-export function contradictionCheckOf(schema: Schema): ValueCheck {
-  return new CheckBuilder(schema, 'warning', []).ofType(0)
+export function contradictionCheckOf(schema: Schema, changes: readonly TypeChange[] = []): ValueCheck {
+  return new CheckBuilder(
+    schema,
+    'warning',
+    changes.flatMap(({ suspects }) => suspects),
+  ).ofType(0)
 }
 
 type Entries = Readonly<Record<string, unknown>>
@@ -142,7 +157,8 @@ class CheckBuilder {
     const checks = container.fields
       .toSorted((a, b) => Number(typeof a.type === 'number') - Number(typeof b.type === 'number'))
       .map((field) => this.#ofField(field, names))
-    if (container.rest !== undefined || this.#isStrict) checks.push(this.#ofRest(container, names))
+    const isClosed = this.#isStrict || this.#suspectsIn(container, 'closed').length > 0
+    if (container.rest !== undefined || isClosed) checks.push(this.#ofRest(container, names))
     for (const name of this.#suspectsIn(container, 'replaced'))
       checks.push((value) =>
         Object.hasOwn(value as Entries, name)

@@ -26,10 +26,12 @@ export interface Place {
 }
 
 /** The change from the recorded type, unless it is a widening, a rollback, or omits only optional fields and enum values. */
-export function unsafeChange(place: Place, { packed }: RecordedSchema): TypeChange | undefined {
+export function unsafeChange(place: Place, { packed, accepted }: RecordedSchema): TypeChange | undefined {
   const { key, type, checksum } = place
   const was = packed[key]
   if (was === undefined || was.writers.at(-1) === checksum) return undefined
+  // What an earlier type has written since the events accepted this one only causes a warning.
+  if (accepted?.[key]?.checksum === checksum) return undefined
   const change = typeChangeOf(was.type, type)
   const revived = was.earlier?.map((earlier) => revivedProblemOf(earlier, was.type, type)).find(Boolean)
   if (revived === undefined && (change === undefined || (change.isNarrowing && change.onlyOmits)))

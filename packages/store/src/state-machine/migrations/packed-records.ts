@@ -1,6 +1,7 @@
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
-import { contradictionCheckOf, type ValueCheck } from '../../schema/packed/value-check.ts'
+import type { ValueCheck } from '../../schema/packed/value-check.ts'
 import { TypeTable } from '../../schema/record.ts'
+import type { Schema } from '../../schema/zod/walk.ts'
 import type { DataHandler } from '../parts/data-handler.ts'
 
 /** Finds the first stored record of each event or fold whose packed values contradict their types. It runs no upcast. */
@@ -9,19 +10,23 @@ export class PackedRecords {
   readonly typeIds: Set<string> = new Set()
   readonly #types = new TypeTable<{ id: string; handler: DataHandler; checks: [string, ValueCheck][] }>()
 
-  constructor(handlers: readonly DataHandler[], isChosen: (id: string, field: number) => boolean) {
+  constructor(
+    handlers: readonly DataHandler[],
+    checkOf: (id: string, field: number, schema: Schema) => ValueCheck | undefined,
+  ) {
     for (const handler of handlers) {
       const id = handler.slot.ids.join('.')
-      const checks = handler.fields.fields
-        .filter((_, field) => isChosen(id, field))
-        .map(({ name, schema }): [string, ValueCheck] => [name, contradictionCheckOf(schema!)])
+      const checks = handler.fields.fields.flatMap(({ name, schema }, field): [string, ValueCheck][] => {
+        const check = checkOf(id, field, schema!)
+        return check === undefined ? [] : [[name, check]]
+      })
       if (checks.length === 0) continue
       this.typeIds.add(id)
       this.#types.add(handler.slot.ids, { id, handler, checks })
     }
   }
 
-  /** Yields once for each of the records that follow offset `after`: a warning, if there is one. @throws UnreadableBytesError */
+  /** Yields once for each of the records that follow offset `after`: a problem, if there is one. @throws UnreadableBytesError */
   *check(records: Uint8Array, after: number): Generator<string | undefined, void, undefined> {
     const from = new ByteReader().reset(records)
     for (let offset = after + 1; !from.isAtEnd; offset++) yield this.#checkNext(from, offset)
@@ -41,9 +46,7 @@ export class PackedRecords {
       const problem = check(data[name])
       if (problem === undefined) continue
       this.typeIds.delete(type.id)
-      const advice =
-        'widen the schema so that it describes the stored records too, and convert events with an upcast'
-      return `${type.handler.slot.name}.${name}${problem} (at offset ${offset}). Readers get a packed value unchanged; ${advice}`
+      return `${type.handler.slot.name}.${name}${problem} (at offset ${offset})`
     }
     return undefined
   }

@@ -12,6 +12,10 @@ export interface RecordedSchema {
   readonly rules: Rules
   /** By place. */
   readonly packed: Readonly<Record<string, RecordedType>>
+  /** By place: the last type that the stored events have accepted. */
+  readonly accepted?: Readonly<Record<string, AcceptedType>> | undefined
+  /** A leader has checked the stored values against the packed types with this checksum. It holds only at this offset. */
+  readonly checked?: { readonly checksum: string; readonly offset: number } | undefined
   /** Checksums of the last few definitions that wrote, oldest first. Returning to one of them is a rollback. */
   readonly writers: readonly string[]
   /** The checksum of a definition that has written although the stored rows have not passed its new rules. `rules` lacks those. */
@@ -29,6 +33,13 @@ export interface RecordedType {
   readonly writers: readonly string[]
 }
 
+/** A type that fitted the stored events, although it does not describe every value of the type before it. */
+export interface AcceptedType {
+  readonly checksum: string
+  /** A node whose type could not be recorded has written since this type last did. */
+  readonly isMixed?: true
+}
+
 /** Fingerprints by record id, then by field. */
 export type Rules = Readonly<Record<string, Readonly<Record<string, string>>>>
 
@@ -42,6 +53,7 @@ export function withWriter(writers: readonly string[], checksum: string): string
 
 /** The packed types are stored among the rules, because a leader of release 0.9 preserves unknown keys only there. */
 const packedKey = 'packed-1'
+const checksKey = 'packed-checks-1'
 
 /**
  * The text for the log. It is an outline with one more key, since releases that do not know it take it for the announcement
@@ -51,26 +63,42 @@ export function encodeRecordedSchema({
   outline,
   rules: byId,
   packed,
+  accepted,
+  checked,
   writers,
   unverified,
   masked,
 }: RecordedSchema): string {
-  const rules = Object.keys(packed).length === 0 ? byId : { ...byId, [packedKey]: packed }
+  const rules = {
+    ...byId,
+    ...(Object.keys(packed).length > 0 && { [packedKey]: packed }),
+    ...((accepted ?? checked) && { [checksKey]: { accepted, checked } }),
+  }
   return JSON.stringify({ ...outline, recorded: { version: 1, rules, writers, unverified, masked } })
 }
 
 /** Also reads the plain outline of an announcement, which has no rules. */
 export function decodeRecordedSchema(text: string): RecordedSchema {
   const { recorded, ...outline } = JSON.parse(text) as { readonly recorded?: Omit<RecordedSchema, 'outline'> }
-  const { [packedKey]: packed = {}, ...rules } = recorded?.rules ?? {}
+  const { [packedKey]: packed = {}, [checksKey]: checks = {}, ...rules } = recorded?.rules ?? {}
+  const { accepted, checked } = checks as Pick<RecordedSchema, 'accepted' | 'checked'>
   return {
     outline,
     rules,
     packed: packed as unknown as RecordedSchema['packed'],
+    accepted,
+    checked,
     writers: recorded?.writers ?? [],
     unverified: recorded?.unverified,
     masked: recorded?.masked,
   }
+}
+
+/** The text for a store whose offset jumps from `from` to `to`, which changes no stored value. */
+export function afterJump(text: string, from: number, to: number): string {
+  const stored = decodeRecordedSchema(text)
+  if (stored.checked?.offset !== from) return text
+  return encodeRecordedSchema({ ...stored, checked: { ...stored.checked, offset: to } })
 }
 
 /** The definition would misread the stored data, or the data violates it. */

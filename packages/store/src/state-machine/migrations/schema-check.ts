@@ -12,6 +12,7 @@ import type { Compiled } from '../apply/compiled.ts'
 import type { State } from '../image/state.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
 import { DryRun } from './dry-run.ts'
+import { encodeFitting, type SchemaRoom } from './fitting-schema.ts'
 import { PackedTypes } from './packed-types.ts'
 import { PendingRows } from './pending-rows.ts'
 import {
@@ -23,6 +24,14 @@ import {
   withWriter,
 } from './recorded-schema.ts'
 import { contradictionsOf, type PartChange, rulesOf, type Violation, violationsOf } from './stored-values.ts'
+
+/** What the writer of a batch knows beside its state. */
+export interface SchemaWriter {
+  /** The stored events have accepted the changes of their packed types. @default false */
+  readonly hasAccepted?: boolean | undefined
+  /** @default every size fits */
+  readonly room?: SchemaRoom
+}
 
 /** Compares a definition with the recorded schema, the text that the log has about the definitions that wrote to it. */
 export class SchemaCheck {
@@ -62,13 +71,20 @@ export class SchemaCheck {
   }
 
   /**
-   * Checks what the types of the packed values alone can tell. Only a start does so: a running node cannot tell whether a wider
-   * type has replaced its own, if it never wrote.
+   * Checks what the types of the packed values alone can tell, except for events. Only a start does so: a running node cannot
+   * tell whether a wider type has replaced its own, if it never wrote.
    *
    * @throws STORE_DEFINITION_CHANGED
    */
   assertPackedTypes(recorded: string): void {
     const problems = this.packed.problems(decodeRecordedSchema(recorded))
+    if (problems.length > 0) throw definitionChanged(problems)
+  }
+
+  /** The same for events, where the stored ones are not at hand. It follows a leader that has read them. @throws STORE_DEFINITION_CHANGED */
+  assertEventTypes(recorded: string | undefined, { offset }: State): void {
+    const stored = decodeRecordedSchema(recorded ?? '{}')
+    const problems = this.packed.isChecked(stored, offset) ? [] : this.packed.eventProblems(stored)
     if (problems.length > 0) throw definitionChanged(problems)
   }
 
@@ -134,6 +150,7 @@ export class SchemaCheck {
     state: State,
   ): Generator<string | undefined, void, undefined> {
     const stored = decodeRecordedSchema(recorded ?? '{}')
+    if (this.packed.isChecked(stored, state.offset)) return
     for (const handler of this.#compiled.handlers) {
       const { ids, index } = handler.slot
       const image = state.images[index]
@@ -142,6 +159,12 @@ export class SchemaCheck {
         this.packed.isUnrecorded(ids.join('.'), field, stored),
       )
     }
+  }
+
+  /** `recorded`, with the note that the values stored at `offset` have been checked against the packed types. */
+  withCheck(recorded: string, offset: number): string {
+    const checked = { checksum: this.packed.checksum, offset }
+    return encodeRecordedSchema({ ...decodeRecordedSchema(recorded), checked })
   }
 
   /** The recorded schema of an image that is saved without a store. It has no rules, and is undefined without packed values. */
@@ -190,8 +213,13 @@ export class SchemaCheck {
    * @param hasPassed - whether {@link ruleViolations} has found nothing. Until then, changed rules are left out
    * @returns undefined if `recorded` is up to date
    */
-  update(recorded: string | undefined, state: State, hasPassed: boolean): string | undefined {
-    const stage = `${this.#stageOf(state)}${hasPassed ? '' : '?'}`
+  update(
+    recorded: string | undefined,
+    state: State,
+    hasPassed: boolean,
+    { hasAccepted = false, room }: SchemaWriter = {},
+  ): string | undefined {
+    const stage = `${this.#stageOf(state)}${hasPassed ? '' : '?'}${hasAccepted ? '!' : ''}`
     if (this.#current?.stage === stage && this.#current.recorded === recorded) return undefined
     const stored = decodeRecordedSchema(recorded ?? '{}')
     const own = this.#ownRules()
@@ -226,14 +254,17 @@ export class SchemaCheck {
     const { merged } = reconcile(stored.outline, outline, () => false)
     const masks = this.#compiled.handlers.filter((handler) => 'erased' in handler && handler.erased)
     const masked = [...new Set([...(stored.masked ?? []), ...masks.map(({ slot }) => slot.ids.join('.'))])]
-    const text = encodeRecordedSchema({
+    const updated = {
       outline: merged,
       rules,
-      packed: this.packed.update({ ...stored, outline: merged }, hasPassed),
+      packed: this.packed.update({ ...stored, outline: merged }, hasPassed, hasAccepted),
+      accepted: this.packed.updateAccepted(stored, hasAccepted),
       writers: withWriter(stored.writers, own.checksum),
       unverified,
       masked: masked.length === 0 ? undefined : masked,
-    })
+    }
+    const whole = encodeRecordedSchema(updated)
+    const text = whole === recorded || room === undefined ? whole : encodeFitting(updated, room)
     // The text that the log holds, if it is equal: comparing it again is then a comparison of pointers.
     this.#current = { recorded: text === recorded ? recorded : text, stage }
     return text === recorded ? undefined : text

@@ -4,7 +4,7 @@ import type { PartShape, Shape } from '../../schema/codecs/shape.ts'
 import { latestFields, migrationAdvice } from '../../schema/evolution/outline-changes.ts'
 import { changeOf, losesDefault } from '../../schema/evolution/shape-changes.ts'
 import type { TypeChange } from '../../schema/packed/type-changes.ts'
-import { contradictionCheckOf, type ValueCheck, valueCheckOf } from '../../schema/packed/value-check.ts'
+import { changeCheckOf, contradictionCheckOf, type ValueCheck } from '../../schema/packed/value-check.ts'
 import { fingerprintOf } from '../../schema/zod/fingerprint.ts'
 import { violationOf } from '../../schema/zod/parse.ts'
 import { storedSchema } from '../../schema/zod/variants.ts'
@@ -147,14 +147,7 @@ function validatorOf(
 }
 
 function packedCheckOf(schema: Schema, changes: readonly TypeChange[]): ValueCheck | undefined {
-  if (changes.length === 0) return undefined
-  // After a narrowing, an unknown key is an optional field of the wider definition.
-  const isStrict = changes.some(({ isNarrowing, isHarmless }) => !isNarrowing && !isHarmless)
-  return valueCheckOf(
-    schema,
-    isStrict,
-    changes.flatMap(({ suspects }) => suspects),
-  )
+  return changes.length === 0 ? undefined : changeCheckOf(schema, changes)
 }
 
 /** Checks the chosen fields of a table or a value against their types. It yields once for each row, and ends with the first warning. */

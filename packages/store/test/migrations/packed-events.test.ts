@@ -1,0 +1,199 @@
+// Virtual time.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { silentLogger, sleep, systemClock } from '@quorate/base'
+import t from 'tap'
+import { z } from 'zod'
+import {
+  backupStore,
+  command,
+  dryRunUpgrade,
+  event,
+  moveStore,
+  restoreStore,
+  value,
+} from '../../src/index.ts'
+import { announcementOf } from '../../src/protocol/announcements.ts'
+import type { Any } from '../../src/schema/definition/any.ts'
+import { engineOf } from '../../src/state-machine/engine.ts'
+import { collecting, deploy, holding, open, withOptions } from '../support/packed.ts'
+import { threeNodes } from '../support/three-nodes.ts'
+import { backends, inMemory } from '../support/versions.ts'
+
+const { object, literal } = z
+const s = z.string()
+const n = z.number()
+const setOf = (item: z.ZodType) => holding('event', z.set(item), { writes: 'output' })
+const one = (item: unknown) => new Set([item])
+const refusal = (message: RegExp) => ({ code: 'STORE_DEFINITION_CHANGED', message })
+const idle = () => sleep(systemClock, 1000)
+const permanent = { history: 'permanent' }
+const withFax = setOf(object({ fax: s.optional() }))
+const verified = setOf(object({ verified: z.boolean().optional() }))
+const fax = one({ fax: '1' })
+
+const edits: Record<string, readonly [before: z.ZodType, after: z.ZodType, fit: unknown, misfit?: unknown]> =
+  {
+    'an array as a tuple': [z.array(n), z.tuple([n, n]), [1, 2], [1, 2, 3]],
+    'an optional default': [object({ a: s.default('d').optional() }), object({ a: s.default('d') }), {}],
+    'a transform as a default': [
+      object({ a: s.optional().transform((a) => a ?? 'd') }),
+      object({ a: s.default('d') }),
+      {},
+    ],
+    'an instance as a set': [z.instanceof(Set), z.set(n), one(1), one('a')],
+    'another key': [
+      z.partialRecord(z.enum(['a', 'b']), n),
+      z.partialRecord(z.enum(['a', 'c']), n),
+      { a: 1 },
+      { b: 1 },
+    ],
+    'a reordered union without an enum value': [
+      object({ e: z.enum(['a', 'b']) }).or(object({ n })),
+      object({ n }).or(object({ e: z.enum(['a']) })),
+      { e: 'a' },
+    ],
+    'anything as JSON': [z.any(), z.json(), { a: [1] }, { a: new Date(0) }],
+    'JSON as a record': [z.json(), z.record(s, z.json()), { a: 1 }, [1]],
+    'a declared key': [z.looseObject({}), z.looseObject({ s }), { s: 'a', n: 1 }, { n: 1 }],
+    'an option less': [
+      object({ is: literal(1), s }).or(object({ is: literal(2), n })),
+      object({ is: literal(1), s }),
+      { is: 1, s: 'a' },
+      { is: 2, n: 1 },
+    ],
+  }
+
+t.test('the stored events decide about a change that the types would refuse', async (t) => {
+  for (const [name, [before, after, fit, misfit]] of Object.entries(edits)) {
+    const place = inMemory()
+    await deploy(setOf(before), place, one(fit))
+    await t.resolves(deploy(setOf(after), place), name)
+    if (misfit === undefined) continue
+    await deploy(setOf(before), place, one(misfit))
+    await t.rejects(deploy(setOf(after), place), refusal(/at offset 2\).*upcast/), name)
+  }
+})
+
+for (const [name, backend] of Object.entries(backends)) {
+  for (const options of name === 'on a local log' ? [{}] : [{}, permanent]) {
+    t.test(
+      `such a change is rolled back until an event uses it, ${name} with ${JSON.stringify(options)}`,
+      async (t) => {
+        const { logger, warnings } = collecting()
+        const place = withOptions(backend(t), { ...options, logger })
+        for (const definition of [withFax, verified, withFax]) await deploy(definition, place, one({}))
+        await using store = await open(verified, place)
+        await store.execute.put({ v: one({}) })
+        t.match(await dryRunUpgrade(store, withFax), { ok: true })
+        await store.execute.put({ v: one({ verified: true }) })
+        t.match(await dryRunUpgrade(store, withFax), { ok: false, problems: [/at offset 5/] })
+        await idle()
+        await store.close()
+        t.same(warnings, [])
+        await t.rejects(deploy(withFax, place), refusal(/verified is stored.*at offset 5/))
+      },
+    )
+  }
+}
+
+t.test(
+  'a restore, a move and a node without the events follow the log, and until then the types',
+  async (t) => {
+    const file = join(t.testdir(), 'backup')
+    const place = inMemory()
+    const quiet = () => withOptions(inMemory(), { logger: silentLogger })
+    await using first = await open(withFax, place)
+    await first.execute.put({ v: one({}) })
+    await backupStore(first, file)
+    await first.close()
+    await t.rejects(restoreStore(verified, file, await quiet()()), refusal(/fax was replaced/))
+    const eventless = quiet()
+    await (await restoreStore(withFax, file, await eventless())).close()
+    await t.rejects(deploy(verified, eventless), refusal(/fax was replaced.*lacks the events/))
+
+    await using second = await open(verified, place)
+    await backupStore(second, file)
+    const [restored, moved] = [quiet(), quiet()]
+    await (await restoreStore(verified, file, await restored())).close()
+    await (await moveStore(second, await moved())).close()
+    await t.resolves(deploy(withFax, restored), 'a deployment without a write leaves the recorded types')
+    for (const target of [restored, moved, restored, moved])
+      await t.resolves(deploy(verified, target, one({ verified: true })))
+  },
+)
+
+t.test('an erased event counts until no replay runs its changes', async (t) => {
+  const counting = (item: z.ZodType): Any => {
+    const count = value(2, n, 0)
+    const r = event(1, { v: z.set(item) }).changes({ count }, (tx) => tx.count.set(1))
+    const put = command({ r }, { v: z.set(item) }, (tx, input) => tx.r(input))
+    return { count, r, put, forget: command({}, {}, () => undefined) }
+  }
+  const place = withOptions(backends['on a disk']!(t), permanent)
+  await using first = await open(counting(s.or(n)), place)
+  await first.execute.put({ v: one(1) })
+  await first.execute.forget({}, { erase: { types: ['r'] } })
+  await first.execute.put({ v: one('a') })
+  t.match(await dryRunUpgrade(first, counting(s)), { ok: false, problems: [/at offset 1/] })
+  await first.purge()
+  await first.close()
+  await t.resolves(deploy(counting(s), place, one('b')))
+})
+
+t.test('a follower is refused for a misfit that was written while it was down', async (t) => {
+  const cluster = await threeNodes(t)
+  await cluster.openAll(withFax, () => permanent)
+  await cluster.node(1).execute.put({ v: one({}) })
+  await cluster.node(1).close()
+  await cluster.node(3).execute.put({ v: fax })
+  await t.rejects(cluster.open(1, verified), refusal(/at offset 2/))
+})
+
+for (const isRecorded of [false, true]) {
+  t.test(`an older leader's misfit ${isRecorded ? 'after' : 'before'} the record only warns`, async (t) => {
+    const cluster = await threeNodes(t)
+    const write = async (id: number, v: unknown): Promise<void> => {
+      await cluster.node(id).members.transferLeadership(id)
+      await cluster.node(id).execute.put({ v })
+      await idle()
+    }
+    const warnings = () => cluster.logged.filter(({ code }) => code === 'STORE_RULE_VIOLATED')
+    await cluster.openAll(withFax)
+    await write(3, one({}))
+    await cluster.upgrade(1, verified)
+    await write(isRecorded ? 1 : 3, one({}))
+    await write(3, fax)
+    await cluster.upgrade(2, verified)
+    t.same(warnings(), [])
+    await write(2, one({ verified: true }))
+    await cluster.upgrade(3, verified)
+    await write(3, one({}))
+    t.match(warnings(), { length: 1, 0: { id: 2, message: /fax is stored.*at offset 3/ } })
+  })
+}
+
+t.test('a wider type that writes again only causes a warning', async (t) => {
+  const { logger, warnings } = collecting()
+  const place = inMemory()
+  await deploy(setOf(object({})), place, new Set())
+  await deploy(setOf(object({ n })), place, new Set())
+  await deploy(setOf(object({})), place, one({}))
+  await using _ = await open(setOf(object({ n })), place, { logger })
+  await idle()
+  t.match(warnings, [/STORE_RULE_VIOLATED r\.v\.\*\.n is missing \(at offset 3\)/])
+})
+
+t.test('the checks have the format of version 1', async (t) => {
+  const [older, newer] = [engineOf(withFax), engineOf(verified)]
+  const first = older.schema.update(undefined, older.empty, true)!
+  const accepted = newer.schema.update(first, newer.empty, true, { hasAccepted: true })
+  const mixed = older.schema.update(accepted, older.empty, true)
+  const lines = [newer.schema.withCheck(first, 7), accepted, mixed, announcementOf(newer, undefined, true)]
+  t.same(
+    lines,
+    readFileSync(new URL('../fixtures/packed-checks-1/samples.txt', import.meta.url), 'utf8')
+      .trim()
+      .split('\n'),
+  )
+})

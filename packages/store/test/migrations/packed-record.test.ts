@@ -1,0 +1,68 @@
+// Virtual time.
+import { fileURLToPath } from 'node:url'
+import { silentLogger, sleep, systemClock } from '@quorate/base'
+import { memoryNetwork } from '@quorate/transport-memory'
+import t from 'tap'
+import { z } from 'zod'
+import { outline, renamedFrom, restoreStore } from '../../src/index.ts'
+import { engineOf } from '../../src/state-machine/engine.ts'
+import { blocks, collecting, deploy, holding, open, withOptions } from '../support/packed.ts'
+import { backends, inMemory } from '../support/versions.ts'
+
+const block = { kind: 0, text: 'a', colour: 'colour-0', children: [] }
+const flag = z.boolean().optional()
+const refused = { code: 'STORE_DEFINITION_CHANGED' }
+
+t.test('the type of a recursive union grows with the number of its options', async (t) => {
+  const size = (count: number) => JSON.stringify(outline(holding('event', blocks(count)))).length
+  t.ok(size(60) < 2.1 * size(30))
+})
+
+t.test('the types and the writers that release 0.10 has recorded are recognized', async (t) => {
+  // It wrote with blocks(3), and then with a nullable text. The backup has no events that could decide instead.
+  const backup = fileURLToPath(new URL('../fixtures/packed-types-1/blocks.backup', import.meta.url))
+  const place = withOptions(inMemory(), { logger: silentLogger })
+  const nullable = holding('event', blocks(3, z.string().nullable()))
+  await (await restoreStore(nullable, backup, await place())).close()
+  await deploy(nullable, place, block)
+  await t.rejects(deploy(holding('event', blocks(3, z.null())), place), refused)
+  await t.resolves(deploy(holding('event', blocks(3)), place, block))
+})
+
+for (const [name, count] of [
+  ['a frame', 30],
+  ['a batch of a local log', 900],
+] as const) {
+  t.test(`a type that exceeds ${name} is left out, with a warning`, async (t) => {
+    const large = z.set(z.enum(Array.from({ length: count }, (_, i) => String(i).padEnd(10_000))))
+    const beside = (item: z.ZodType) => holding('event', z.tuple([large, z.set(item)]))
+    const { logger, warnings } = collecting()
+    const transport = memoryNetwork({ maxFrameBytes: 262_144 }).transport('one')
+    const member = name === 'a frame' && { id: 1, peers: { 1: 'one' }, transport }
+    const place = withOptions(backends['on a disk']!(t), { ...member, logger })
+    const v = [new Set(), new Set(['a'])]
+    await deploy(beside(z.string()), place, v, v, v)
+    t.match(warnings, { length: 1, 0: /STORE_FRAME_LIMIT_LOW the packed types of r / })
+    await t.rejects(deploy(beside(z.int()), place), refused, 'the other type is recorded')
+  })
+}
+
+for (const [name, backend] of Object.entries(backends)) {
+  for (const kind of ['event', 'table'] as const) {
+    t.test(`an unrecorded ${kind} is checked once without a write, ${name}`, async (t) => {
+      const { logger, warnings } = collecting()
+      const place = withOptions(backend(t), { logger })
+      const unrecording = holding(kind, z.set(z.object({ a: flag })))
+      engineOf(unrecording).schema.packed.update = ({ packed }) => packed
+      const warningsOfStart = async (): Promise<number> => {
+        await using _ = await open(holding(kind, z.set(z.object({ b: renamedFrom('a', flag) }))), place)
+        await sleep(systemClock, 5000)
+        return warnings.splice(0).length
+      }
+      await deploy(unrecording, place, new Set([{ a: true }]))
+      t.same([await warningsOfStart(), await warningsOfStart()], [1, 0])
+      await deploy(unrecording, place, new Set([{ a: true }]))
+      t.equal(await warningsOfStart(), 1, 'and again after the earlier release has written')
+    })
+  }
+}
