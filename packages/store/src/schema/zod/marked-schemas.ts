@@ -3,6 +3,7 @@ import { hasMarks, Marked } from '../definition/marked.ts'
 import { hasConversions, lastOverwriteOf } from './conversions.ts'
 import {
   copy,
+  keptPartial,
   mappedChildren,
   type Mapper,
   memoized,
@@ -74,7 +75,8 @@ function strictOutputsOf(schema: Schema): Schema {
   const given = defOf(schema)
   const def = defOf(outputs)
   // A property name cannot be wrapped.
-  if (given.type === 'record') return copy(outputs, { keyType: storedSchema(given.keyType) })
+  if (given.type === 'record')
+    return copy(outputs, { keyType: keptPartial(given.keyType, storedSchema(given.keyType)) })
   return def.type === 'object' && def.catchall === undefined
     ? copy(outputs, { catchall: z.never() })
     : outputs

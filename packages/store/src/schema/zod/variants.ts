@@ -114,6 +114,7 @@ export function mappedChildren(schema: Schema, map: Mapper): Record<string, unkn
     const child = (def as Partial<Record<typeof key, Schema | null>>)[key]
     if (child) changes[key] = map(child)
   }
+  if (def.type === 'record') changes['keyType'] = keptPartial(def.keyType, changes['keyType'] as Schema)
   if (def.type === 'union') changes['options'] = def.options.map(map)
   if (def.type === 'tuple') changes['items'] = def.items.map(map)
   if (def.type === 'lazy') return { getter: () => map(resolved(schema)), _cachedInner: undefined }
@@ -124,6 +125,14 @@ export function mappedChildren(schema: Schema, map: Mapper): Record<string, unkn
     changes['shape'] = shape
   }
   return changes
+}
+
+/** Before zod 4.5, a record is partial if its key schema has lost its values, which a variant of that schema has again. */
+export function keptPartial({ _zod: { version, values } }: Schema, variant: Schema): Schema {
+  if (version.minor >= 5 || values !== undefined || variant._zod.values === undefined) return variant
+  const partial = copy(variant, {})
+  Object.defineProperty(partial._zod, 'values', { value: undefined })
+  return partial
 }
 
 /** Copies property descriptors: spreading a definition would evaluate its default once and for all. */
