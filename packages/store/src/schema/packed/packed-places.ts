@@ -25,8 +25,9 @@ export function packedPlacesIn(schema: Schema, outer: readonly Schema[] = []): P
   return childrenOf(schema).flatMap(([step, child], position) => {
     const places = packedPlacesIn(child, [...outer, schema])
     if (step === undefined) return places
-    return places.map(({ positions, path, ...place }) => ({
-      ...place,
+    return places.map(({ positions, path, schema: packed, type }) => ({
+      schema: packed,
+      type,
       positions: [position, ...positions],
       path: `.${step === '[]' || step === '{}' ? '*' : step}${path}`,
     }))

@@ -25,13 +25,23 @@ export interface Place {
   readonly legacyChecksum: () => string | undefined
 }
 
+/** A start asks several times, and comparing two large types takes tens of milliseconds. */
+const lastCompared = new WeakMap<Place, { readonly text: string; readonly change: TypeChange | undefined }>()
+
 /** The change from the recorded type, unless it is a widening, a rollback, or omits only optional fields and enum values. */
 export function unsafeChange(place: Place, { packed, accepted }: RecordedSchema): TypeChange | undefined {
-  const { key, type, checksum } = place
+  const { key, checksum } = place
   const was = packed[key]
   if (was === undefined || was.writers.at(-1) === checksum) return undefined
   // What an earlier type has written since the events accepted this one only causes a warning.
   if (accepted?.[key]?.checksum === checksum) return undefined
+  const text = JSON.stringify(was)
+  if (lastCompared.get(place)?.text !== text) lastCompared.set(place, { text, change: compared(place, was) })
+  return lastCompared.get(place)!.change
+}
+
+function compared(place: Place, was: RecordedType): TypeChange | undefined {
+  const { type } = place
   const change = typeChangeOf(was.type, type)
   const revived = was.earlier?.map((earlier) => revivedProblemOf(earlier, was.type, type)).find(Boolean)
   if (revived === undefined && (change === undefined || (change.isNarrowing && change.onlyOmits)))
