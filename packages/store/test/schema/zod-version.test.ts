@@ -53,7 +53,7 @@ t.test('a shape of zod 4.0, which calls its getters on every access, has a finit
 
 t.test('a default has the same type in zod 4.4, where it counts as an optional input', async (t) => {
   const older = z.string().default('d')
-  older._zod.optin = 'optional'
+  Object.assign(older._zod, { optin: 'optional' })
   const trimmed = (text: typeof older) => typesOf(z.object({ text: text.transform((each) => each.trim()) }))
   t.same(trimmed(older), trimmed(z.string().default('d')))
 })
