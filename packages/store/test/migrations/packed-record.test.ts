@@ -4,9 +4,10 @@ import { silentLogger, sleep, systemClock } from '@quorate/base'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { outline, renamedFrom, restoreStore } from '../../src/index.ts'
+import { outline, renamedFrom, restoreStore, sharedOrdering } from '../../src/index.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 import { blocks, collecting, deploy, holding, open, withOptions } from '../support/packed.ts'
+import { SharedTable } from '../support/shared-table.ts'
 import { backends, inMemory } from '../support/versions.ts'
 
 const block = { kind: 0, text: 'a', colour: 'colour-0', children: [] }
@@ -31,6 +32,7 @@ t.test('the types and the writers that release 0.10 has recorded are recognized'
 
 for (const [name, count] of [
   ['a frame', 30],
+  ['an entry of a shared log', 30],
   ['a batch of a local log', 900],
 ] as const) {
   t.test(`a type that exceeds ${name} is left out, with a warning`, async (t) => {
@@ -39,7 +41,12 @@ for (const [name, count] of [
     const { logger, warnings } = collecting()
     const transport = memoryNetwork({ maxFrameBytes: 262_144 }).transport('one')
     const member = name === 'a frame' && { id: 1, peers: { 1: 'one' }, transport }
-    const place = withOptions(backends['on a disk']!(t), { ...member, logger })
+    const table = new SharedTable(() => 0.5)
+    const shared = async () => ({ log: sharedOrdering(table.log({ maxEntryBytes: 262_144 })) })
+    const place = withOptions(name.includes('shared') ? shared : backends['on a disk']!(t), {
+      ...member,
+      logger,
+    })
     const v = [new Set(), new Set(['a'])]
     await deploy(beside(z.string()), place, v, v, v)
     t.match(warnings, { length: 1, 0: /STORE_FRAME_LIMIT_LOW the packed types of r / })
@@ -66,3 +73,25 @@ for (const [name, backend] of Object.entries(backends)) {
     })
   }
 }
+
+t.test("a caller's transaction records accepted types, and leaves out one that fits no entry", async (t) => {
+  const table = new SharedTable(() => 0.5)
+  const { logger, warnings } = collecting()
+  const place = async () => {
+    const log = table.log({ maxEntryBytes: 262_144 })
+    return {
+      logger,
+      log: sharedOrdering({ ...log, appendWithin: (_, after, entry) => log.append(after, entry) }),
+    }
+  }
+  const large = z.set(z.literal('a'.repeat(300_000)))
+  const beside = (item: z.ZodType) => holding('event', z.tuple([large, z.set(item)]))
+  await deploy(beside(z.string()), place, [new Set(), new Set()])
+  await using store = await open(beside(z.int()), place)
+  await store.within({}).execute.put({ v: [new Set(), new Set([1])] })
+  await store.barrier()
+  t.match(warnings.splice(0).at(-1), /STORE_FRAME_LIMIT_LOW/)
+  await t.rejects(deploy(beside(z.string()), place), refused)
+  for (const { execute } of [store, store.within({})]) await execute.put({ v: [new Set(), new Set()] })
+  t.same(warnings, [], 'later writes are quiet')
+})

@@ -1,6 +1,7 @@
 import { backoffMs, type Clock, raceSignal, type Logger, type Random, sleep } from '@quorate/base'
 import { firstCountedId, randomBatchId } from '../../protocol/ancestry.ts'
 import { schemaUpdate, withAnnouncements } from '../../protocol/announcements.ts'
+import { appendBytes } from '../../protocol/frame-limit.ts'
 import { finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
 import type { BatchHistory } from '../../protocol/history/batch-history.ts'
 import type { Call } from '../../protocol/history/call-options.ts'
@@ -21,7 +22,7 @@ import { type Committed, TransactionView, viewAfter, type Viewed, viewOf } from 
 /** Dependencies of a {@link TransactionCaller}. */
 export interface TransactionCallerOptions {
   readonly engine: Machine
-  readonly ordering: Pick<Ordering, 'confirm' | 'maxBatchBytes'>
+  readonly ordering: Pick<Ordering, 'confirm'>
   /** The caller's transaction, as the log backend sees it. */
   readonly transaction: OrderingTransaction
   /** This node's committed state. */
@@ -194,9 +195,8 @@ export class TransactionCaller {
     const { state, answer } = decision
     const records = Buffer.from(this.#records.written())
     if (records.length === 0 && hashes === undefined) return before
-    // An entry holds four batches. One is left for the tags, the metadata and the receipts.
-    const fits = (bytes: number): boolean =>
-      bytes + records.length <= 3 * (ordering.maxBatchBytes ?? Infinity)
+    // An eighth of the entry is left for the tags, the metadata and the receipts.
+    const fits = (bytes: number): boolean => bytes + records.length <= (7 / 8) * appendBytes(ordering)
     const writer = { hasAccepted: hasAcceptedTypes(), room: { fits, logger } }
     const update = schemaUpdate(engine, before.memberSchemas, state, false, writer)
     const announced = update === undefined ? [] : [update]

@@ -4,7 +4,7 @@ import { TransactionCaller, type TransactionCallerOptions } from './transaction-
 
 /** Dependencies of {@link TransactionCallers}. */
 export interface TransactionCallersOptions extends Omit<TransactionCallerOptions, 'transaction'> {
-  readonly ordering: Pick<Ordering, 'confirm' | 'maxBatchBytes' | 'within'>
+  readonly ordering: Pick<Ordering, 'confirm' | 'within'>
 }
 
 /** Gives all handles on one transaction the same caller, so that their commands run one at a time. */

@@ -17,14 +17,18 @@ export function isOmitted({ type }: RecordedType): boolean {
 }
 
 /**
- * Encodes `schema` without its largest packed types, as far as that makes it fit, and warns of those. The store would otherwise
- * refuse every write for the sake of a check at the next deployment.
+ * Encodes `schema` without its largest packed types, as far as that makes it fit, and warns unless that is `recorded` already.
+ * The store would otherwise refuse every write for the sake of a check at the next deployment.
  */
-export function encodeFitting(schema: RecordedSchema, room: SchemaRoom): string {
+export function encodeFitting(
+  schema: RecordedSchema,
+  recorded: string | undefined,
+  room: SchemaRoom,
+): string {
   const whole = encodeRecordedSchema(schema)
   let bytes = Buffer.byteLength(whole)
   const fits = (): boolean => bytes <= maxBytes && room.fits(bytes)
-  if (fits()) return whole
+  if (whole === recorded || fits()) return whole
   const packed = { ...schema.packed }
   const sizes = Object.entries(packed).map(([key, type]) => ({ key, size: bytesOf(type) }))
   const parts = new Set<string>()
@@ -34,8 +38,9 @@ export function encodeFitting(schema: RecordedSchema, room: SchemaRoom): string 
     parts.add(nameOf(schema.outline, key))
     if (!fits()) continue
     const message = `the packed types of ${[...parts].join(', ')} fit no batch of the log, so the store does not record them, and cannot refuse a change of them; raise the limit of frames or entries, or simplify these schemas`
-    room.logger?.warn({ code: 'STORE_FRAME_LIMIT_LOW', parts: [...parts] }, message)
-    break
+    const text = encodeRecordedSchema({ ...schema, packed })
+    if (text !== recorded) room.logger?.warn({ code: 'STORE_FRAME_LIMIT_LOW', parts: [...parts] }, message)
+    return text
   }
   return encodeRecordedSchema({ ...schema, packed })
 }

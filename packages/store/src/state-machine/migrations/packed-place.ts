@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib'
+import { isInstance } from '@quorate/base/internal'
 import { revivedProblemOf } from '../../schema/packed/earlier-types.ts'
 import { packedPlacesIn } from '../../schema/packed/packed-places.ts'
 import { type TypeChange, typeChangeOf } from '../../schema/packed/type-changes.ts'
@@ -93,7 +94,7 @@ function legacyChecksumOf(schema: Schema): string | undefined {
     return checksumOf(typeTableOf(schema, { isLegacy: true }))
   } catch (error) {
     // The table exceeds the stack or the length of a string, so release 0.10 cannot have recorded it.
-    if (error instanceof RangeError) return undefined
+    if (isInstance(error, RangeError)) return undefined
     throw error
   }
 }

@@ -263,8 +263,7 @@ export class SchemaCheck {
       unverified,
       masked: masked.length === 0 ? undefined : masked,
     }
-    const whole = encodeRecordedSchema(updated)
-    const text = whole === recorded || room === undefined ? whole : encodeFitting(updated, room)
+    const text = room ? encodeFitting(updated, recorded, room) : encodeRecordedSchema(updated)
     // The text that the log holds, if it is equal: comparing it again is then a comparison of pointers.
     this.#current = { recorded: text === recorded ? recorded : text, stage }
     return text === recorded ? undefined : text
