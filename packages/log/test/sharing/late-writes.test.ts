@@ -45,7 +45,7 @@ function holdNextBatch(database: LogDatabase, wait: () => Promise<unknown>): voi
 for (const hasWrapper of [false, true])
   t.test(`a write waits for a slow sync${hasWrapper ? ' that outlasts a wrapped write' : ''}`, async (t) => {
     const { a, b, c, attempts } = await setUp(t, 100)
-    const slow = t.capture(native, '_batch', async function (this: Level, ...given) {
+    const slow = t.capture(native, '_batch', async function (this: unknown, ...given: unknown[]) {
       slow.restore()
       await native['_batch'].apply(this, given)
       await sleep(systemClock, 5_000)

@@ -46,14 +46,19 @@ async function clientOfNewNode(t: Test) {
 }
 
 t.test('a node that has taken over for a client leads until that client returns', async (t) => {
-  const [first, second] = [await clientOfNewNode(t), await clientOfNewNode(t)]
+  const [first, second, third] = [
+    await clientOfNewNode(t),
+    await clientOfNewNode(t),
+    await clientOfNewNode(t),
+  ]
   await first.execute.put({ id: 0, text: '' })
   const { entries } = tables.get(t.name)!
   const before = entries.length
   const takingOver = second.execute.put({ id: 1, text: '' })
-  // A client returns after 20 ms.
-  await sleep(systemClock, 12)
-  await Promise.all([takingOver, first.execute.put({ id: 2, text: '' })])
+  while (entries.length === before) await sleep(systemClock, 1)
+  // The third node has read the takeover by then, and the client returns after 20 ms.
+  await sleep(systemClock, 5)
+  await Promise.all([takingOver, third.execute.put({ id: 2, text: '' })])
   t.equal(entries.length - before, 4, 'one takeover and one batch for each')
 })
 
