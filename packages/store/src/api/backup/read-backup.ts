@@ -135,11 +135,22 @@ export async function readBackup(
 export async function assertFits(
   engine: Machine,
   stored: Outline,
-  { memberSchemas, state }: Replicated,
+  { memberSchemas, state, history }: Replicated,
 ): Promise<void> {
   const recorded = memberSchemas.get(recordedSchemaId)
   // A rollback may lack what the newer definition added, as it may when it opens the store.
-  if (!engine.schema.hasWritten(recorded)) assertReadable(stored, engine)
+  if (!engine.schema.hasWritten(recorded)) {
+    // Any definition may be narrower where the rows decide. Nothing checks the events of a history, and a missing part
+    // suggests the backup of another store.
+    const unchecked = Object.entries(stored).filter(
+      ([id, { kind }]) =>
+        recorded === undefined ||
+        engine.outline[id] === undefined ||
+        (kind === 'event' && history !== undefined),
+    )
+    assertReadable({ ...engine.outline, ...Object.fromEntries(unchecked) }, engine)
+    engine.schema.assertCompatible(recorded)
+  }
   engine.schema.assertEventTypes(recorded, state)
   let rows = 0
   for (const _ of engine.schema.verify(recorded, state, false)) if (++rows % 1_000 === 0) await afterOthers()

@@ -1,10 +1,10 @@
 // Virtual time.
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, renamedFrom, table, value } from '../../../src/index.ts'
+import { command, event, openStore, renamedFrom, table, value } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { archived, archiving } from '../../support/archiving.ts'
-import { deploy } from '../../support/packed.ts'
+import { deploy, holding } from '../../support/packed.ts'
 
 const s = z.string()
 const note = s.optional()
@@ -97,3 +97,45 @@ t.test('a misfit that breaks the replay is still reported as one', async (t) => 
   for (const read of [(v: Any) => String(v.title), (v: Any) => v.title.trim()])
     await t.rejects(restore({}, {}, summing({ title: s }, read)), refused)
 })
+
+for (const [name, [wide, narrow, misfit]] of Object.entries({
+  'an enum value less': [z.enum(['a', 'b']), z.enum(['a']), 'b'],
+  'a required field': [note, s, undefined],
+  'no null': [s.nullable(), s, null],
+} as const)) {
+  t.test(`a definition with ${name} restores before its first write, if the rows fit`, async (t) => {
+    const { open, restore } = archiving(t, {}, {})
+    await using store = await open(version({ v: wide }))
+    await store.execute.put({ v: [a] })
+    await archived(store)
+    await using restored = await restore({}, {}, version({ v: narrow }))
+    t.match([...restored.image.r], [a])
+    await t.rejects(restore({}, {}, { other: value(2, s, '') }), refused, 'but not without the table')
+    await store.execute.put({ v: [{ v: misfit }] })
+    await archived(store)
+    await t.rejects(restore({}, {}, version({ v: narrow })), refused)
+  })
+}
+
+t.test('a restore carries along a last field that the definition lacks', async (t) => {
+  const { open, restore, root } = archiving(t, {}, {})
+  const wide = version({ v: s, note })
+  await using store = await open(wide)
+  await store.execute.put({ v: [{ ...a, note: 'kept' }] })
+  await archived(store)
+  const path = `${root}/narrow`
+  await (await restore({}, { path }, version({ v: s }))).close()
+  await using reopened: Any = await openStore(wide, { path })
+  t.match([...reopened.image.r], [{ note: 'kept' }])
+})
+
+for (const options of [{}, { history: 'permanent' }]) {
+  t.test(`a narrower event is refused only if events are restored: ${JSON.stringify(options)}`, async (t) => {
+    const { open, restore } = archiving(t, {}, options)
+    await using store = await open(holding('event', z.enum(['a', 'b'])))
+    await store.execute.put(b)
+    await archived(store)
+    const restoring = restore({}, {}, holding('event', z.enum(['a']))).then((restored) => restored.close())
+    await ('history' in options ? t.rejects(restoring, refused) : t.resolves(restoring))
+  })
+}
