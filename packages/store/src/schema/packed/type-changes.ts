@@ -185,10 +185,11 @@ class Comparison {
     for (const field of now.fields)
       note(field.name, this.#ofField(was, field) ?? this.#ofDefault(was, now, field))
     const added = now.fields.find(({ name }) => fieldNamed(was, name) === undefined)
-    for (const { name, type, mayBeAbsent } of was.fields) {
+    for (const field of was.fields) {
+      const { name, type } = field
       if (fieldNamed(now, name) !== undefined) continue
       this.forgetsField = true
-      this.dropsRequired ||= !mayBeAbsent && !optionsAt(this.#was, type).includes('undefined')
+      this.dropsRequired ||= this.#allowsOmissions && !mayLack(this.#was, field)
       if (added !== undefined) this.suspects.push({ within: signatureOf(now), name, change: 'replaced' })
       note(name, added === undefined ? this.#ofUnnamed(type, now, true) : ` was replaced by ${added.name}`)
     }
@@ -219,7 +220,9 @@ class Comparison {
     this.hasFoundRename ||= former !== undefined
     if (former !== undefined) return ` was renamed from ${former}`
     if (before !== undefined) return this.ofTypes(before.type, type)
-    if (!mayLack(this.#now, field)) return hasDefault ? ' is new and has a default' : ' is new and required'
+    // A recorded transform may supply a default, so its type is not known to be wider than one without the field.
+    const known = this.#allowsOmissions ? field : { ...field, mayBeAbsent: undefined }
+    if (!mayLack(this.#now, known)) return hasDefault ? ' is new and has a default' : ' is new and required'
     if (was.rest === undefined) return undefined
     if (was.kind === 'array' || !(was.hasKeyRule ?? optionsAt(this.#was, was.rest).includes('any')))
       return this.ofTypes(was.rest, type)
