@@ -4,7 +4,9 @@ import { silentLogger, sleep, systemClock } from '@quorate/base'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { outline, renamedFrom, restoreStore, sharedOrdering } from '../../src/index.ts'
+import { readBackup } from '../../src/api/backup/read-backup.ts'
+import { event, outline, renamedFrom, restoreStore, sharedOrdering } from '../../src/index.ts'
+import { recordedSchemaId } from '../../src/protocol/announcements.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 import { blocks, collecting, deploy, holding, open, withOptions } from '../support/packed.ts'
 import { SharedTable } from '../support/shared-table.ts'
@@ -95,3 +97,17 @@ t.test("a caller's transaction records accepted types, and leaves out one that f
   for (const { execute } of [store, store.within({})]) await execute.put({ v: [new Set(), new Set()] })
   t.same(warnings, [], 'later writes are quiet')
 })
+
+t.test(
+  'an unchanged definition keeps the record of release 0.10, and a changed one shrinks it',
+  async (t) => {
+    const backup = fileURLToPath(new URL('../fixtures/packed-types-1/blocks.backup', import.meta.url))
+    const definition = holding('event', blocks(3, z.string().nullable()))
+    const same = engineOf(definition)
+    const { memberSchemas } = (await readBackup(same, backup, undefined)).replicated
+    const recorded = memberSchemas.get(recordedSchemaId)!
+    t.equal(same.schema.update(recorded, same.empty, true), undefined)
+    const changed = engineOf({ ...definition, added: event(2, {}) })
+    t.ok(changed.schema.update(recorded, changed.empty, true)!.length < recorded.length)
+  },
+)

@@ -33,21 +33,28 @@ const lastCompared = new WeakMap<Place, { readonly text: string; readonly change
 export function unsafeChange(place: Place, { packed, accepted }: RecordedSchema): TypeChange | undefined {
   const { key, checksum } = place
   const was = packed[key]
-  if (was === undefined || was.writers.at(-1) === checksum) return undefined
+  if (was === undefined || was.writers.at(-1) === checksum || isLegacyRecord(place, was)) return undefined
+  const lastAccepted = accepted?.[key]?.checksum
   // What an earlier type has written since the events accepted this one only causes a warning.
-  if (accepted?.[key]?.checksum === checksum) return undefined
-  const text = JSON.stringify(was)
-  if (lastCompared.get(place)?.text !== text) lastCompared.set(place, { text, change: compared(place, was) })
+  if (lastAccepted === checksum) return undefined
+  const text = JSON.stringify([was, lastAccepted])
+  if (lastCompared.get(place)?.text !== text)
+    lastCompared.set(place, { text, change: compared(place, was, lastAccepted) })
   return lastCompared.get(place)!.change
 }
 
-function compared(place: Place, was: RecordedType): TypeChange | undefined {
+function compared(place: Place, was: RecordedType, accepted: string | undefined): TypeChange | undefined {
   const { type } = place
   const change = typeChangeOf(was.type, type)
   const revived = was.earlier?.map((earlier) => revivedProblemOf(earlier, was.type, type)).find(Boolean)
   if (revived === undefined && (change === undefined || (change.isNarrowing && change.onlyOmits)))
     return undefined
-  if (hasWritten(place, was)) {
+  // Events of an accepted type need not fit the writers before it, and a later type can hide that.
+  const acceptedAt = accepted === undefined ? -1 : was.writers.indexOf(accepted)
+  const skipsAccepted =
+    was.writers.indexOf(place.checksum) < acceptedAt &&
+    (revived !== undefined || acceptedAt < was.writers.length - 1)
+  if (!skipsAccepted && hasWritten(place, was)) {
     if (change === undefined || change.isNarrowing || change.onlyOmits) return undefined
     // A deployment that needed nothing can be rolled back, also if it has both widened and omitted.
     if (typeChangeOf(type, was.type)?.isHarmless === true) return undefined
@@ -56,6 +63,11 @@ function compared(place: Place, was: RecordedType): TypeChange | undefined {
   if (revived === undefined) return change
   const suspects = change?.suspects ?? []
   return { problem: revived, isNarrowing: false, onlyOmits: false, isHarmless: false, suspects }
+}
+
+/** Whether the type of `place` wrote last, as the longer table of release 0.10. */
+export function isLegacyRecord({ type, legacyChecksum }: Place, was: RecordedType | undefined): boolean {
+  return was !== undefined && was.type.length > type.length && was.writers.at(-1) === legacyChecksum()
 }
 
 /** Whether the type of `place` is among the recorded writers. */

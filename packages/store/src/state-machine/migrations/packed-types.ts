@@ -7,7 +7,7 @@ import type { TypeTable } from '../../schema/packed/value-type.ts'
 import { DataHandler } from '../parts/data-handler.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
 import { isOmitted } from './fitting-schema.ts'
-import { hasWritten, type Place, placesOf, unsafeChange } from './packed-place.ts'
+import { hasWritten, isLegacyRecord, type Place, placesOf, unsafeChange } from './packed-place.ts'
 import { PackedRecords } from './packed-records.ts'
 import {
   decodeRecordedSchema,
@@ -87,7 +87,8 @@ export class PackedTypes {
     return this.#records(contradictionCheckOf, (place) => {
       const was = stored.packed[place.key]
       if (recorded === undefined || lacksType(place, stored)) return []
-      if (was === undefined || was.writers.includes(place.checksum)) return undefined
+      if (was === undefined || was.writers.includes(place.checksum) || isLegacyRecord(place, was))
+        return undefined
       return wideningOf(was.type, place.type)?.typesKey && !hasWritten(place, was) ? [] : undefined
     })
   }
@@ -158,6 +159,11 @@ export class PackedTypes {
     return this.#places.some((place) => this.#hasRows(place) && lacksType(place, stored))
   }
 
+  /** Whether an unchanged type is recorded in the longer form of release 0.10. */
+  hasLegacy({ packed }: RecordedSchema): boolean {
+    return this.#places.some((place) => isLegacyRecord(place, packed[place.key]))
+  }
+
   /** Whether no recorded type calls for a refusal or for a check of the rows. */
   fits(stored: RecordedSchema): boolean {
     return this.#places.every((place) => unsafeChange(place, stored) === undefined)
@@ -169,8 +175,14 @@ export class PackedTypes {
    * @param stored - with the outline that the leader records
    * @param hasPassed - whether the rows have passed the checks for {@link changesOf}
    * @param hasAccepted - whether the events have passed {@link changedEvents}
+   * @param keepsLegacy - leaves an unchanged type as release 0.10 has recorded it
    */
-  update(stored: RecordedSchema, hasPassed: boolean, hasAccepted = false): RecordedSchema['packed'] {
+  update(
+    stored: RecordedSchema,
+    hasPassed: boolean,
+    hasAccepted = false,
+    keepsLegacy = false,
+  ): RecordedSchema['packed'] {
     const packed = { ...stored.packed }
     for (const place of this.#places) {
       const { key, id, version, type, checksum } = place
@@ -178,6 +190,7 @@ export class PackedTypes {
       if (version < written) delete packed[key]
       // A migration that has written nothing can still be corrected or withdrawn.
       if (version !== written || version !== latestVersion(this.#outline[id]!)) continue
+      if (keepsLegacy && isLegacyRecord(place, packed[key])) continue
       const change = unsafeChange(place, stored)
       const isAllowed = this.#hasRows(place)
         ? hasPassed
