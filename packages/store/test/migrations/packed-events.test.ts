@@ -12,6 +12,7 @@ import {
   moveStore,
   restoreStore,
   value,
+  verifyBackup,
 } from '../../src/index.ts'
 import { announcementOf } from '../../src/protocol/announcements.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
@@ -195,5 +196,46 @@ t.test('the checks have the format of version 1', async (t) => {
     readFileSync(new URL('../fixtures/packed-checks-1/samples.txt', import.meta.url), 'utf8')
       .trim()
       .split('\n'),
+  )
+})
+
+t.test('an earlier writer does not return past a change that events have used', async (t) => {
+  const first = setOf(object({ a: s.optional() }))
+  for (const third of [object({}), object({ a: n.or(s).optional() })])
+    for (const isUsed of [false, true]) {
+      const place = inMemory()
+      await deploy(first, place, one({}))
+      await deploy(setOf(object({ a: n.optional() })), place, one(isUsed ? { a: 1 } : {}))
+      await deploy(setOf(third), place, one({}))
+      if (isUsed) await t.rejects(deploy(first, place), refusal(/a is stored as number.*at offset 2/))
+      else await t.resolves(deploy(first, place))
+    }
+})
+
+t.test('a transform that supplies a default does not return to values without its field', async (t) => {
+  for (const kind of ['event', 'table'] as const) {
+    const version = (shape: z.ZodRawShape) => holding(kind, z.set(object(shape)), { writes: 'output' })
+    const first = version({ a: s.optional().transform((a) => a ?? 'd') })
+    const place = inMemory()
+    await deploy(first, place, one({}))
+    await deploy(version({}), place, one({}))
+    await t.rejects(deploy(first, place), refusal(/a is missing/), kind)
+  }
+})
+
+t.test('a node restores its own backup before a leader has noted the check', async (t) => {
+  const cluster = await threeNodes(t)
+  const file = join(t.testdirName, 'backup')
+  await cluster.openAll(withFax)
+  await cluster.node(3).execute.put({ v: one({}) })
+  const upgraded = await cluster.upgrade(1, verified)
+  await backupStore(upgraded, file)
+  await t.resolves(verifyBackup(file, { definition: verified }))
+  await cluster.node(3).execute.put({ v: fax })
+  await backupStore(upgraded, file)
+  await t.rejects(
+    verifyBackup(file, { definition: verified }),
+    refusal(/fax/),
+    'unless an event is unchecked',
   )
 })

@@ -66,6 +66,16 @@ export class EventTypeGuard {
     if (source.hasAccepted) this.#accept(source.#mixed?.after ?? 0)
   }
 
+  /** The schemas for a backup of the present state. They note this node's check, which the log may not have yet. */
+  withCheck(schemas: ReadonlyMap<number, string>): ReadonlyMap<number, string> {
+    const { schema } = this.#options.engine
+    if (!this.hasAccepted || this.#mixed?.after !== this.#offset) return schemas
+    // The note would also spare the restored store the checks that only a leader makes.
+    if (schema.packed.hasUnrecorded(this.#stored()) || schema.packed.unprovenRecords(this.#recorded))
+      return schemas
+    return new Map(schemas).set(recordedSchemaId, schema.withCheck(this.#recorded!, this.#offset))
+  }
+
   /** What a start of `next` would find. @throws STORE_DEFINITION_CHANGED */
   async dryRun(next: Machine, recorded: string, signal: AbortSignal | undefined): Promise<void> {
     const stored = decodeRecordedSchema(recorded)
