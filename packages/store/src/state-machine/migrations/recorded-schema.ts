@@ -34,7 +34,7 @@ export interface RecordedType {
 }
 
 /** A type that fitted the stored events, although it does not describe every value of the type before it. */
-export interface AcceptedType {
+interface AcceptedType {
   readonly checksum: string
   /** A node whose type could not be recorded has written since this type last did. */
   readonly isMixed?: true
