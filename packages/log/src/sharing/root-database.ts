@@ -76,6 +76,8 @@ export class RootDatabase {
 
   async #write(database: LogDatabase, operations: Operation[]): Promise<void> {
     if (this.#repaired < this.#failures) await this.#repair()
+    const { closings } = this
+    const repaired = this.#repaired
     const isObserved = !isUnobserved(database, this.#level)
     const writing = writeSynced(database, operations)
     const ended = writing.then(this.#succeeded, this.#failed)
@@ -89,9 +91,12 @@ export class RootDatabase {
     }
     // The threads report in any order, so a write that is still in flight may have failed before this one.
     if (this.#inFlight > 0) await this.#awaitOthers()
-    if (this.#repaired === this.#failures) return
+    if (this.#failures === repaired) return
     this.#showsUndurable = true
     await this.#repair()
+    // An opening also deletes the torn file, but drops its records.
+    if (this.closings !== closings)
+      throw new LogError('LOG_IO', 'the database was closed before it had recovered from a failed write')
   }
 
   /** Waits until the writes in flight have ended, or until a new failure is counted, whose flush makes the caller's write durable. */

@@ -142,3 +142,62 @@ t.test('a write that never settles blocks no other log, and its own only until a
   await using successor = await openLog({ database, name: 'a' })
   t.same(await successor.append(batches), [0])
 })
+
+/** Starts an append of `b` that LevelDB writes after a torn record of `a`. @returns once it is written */
+async function appendAfterTear(t: Test, root: Level) {
+  const [a, b] = [await openLog({ database: root, name: 'a' }), await openLog({ database: root, name: 'b' })]
+  const reported = Promise.withResolvers<void>()
+  const torn = tearNextWrite(root, reported.promise)
+  const failing = t.rejects(a.append(batches), { code: 'LOG_FAILED' })
+  await torn
+  const acknowledged = b.append(batches).then(
+    () => 1,
+    () => 0,
+  )
+  await new Promise((resolve) => void root.once('write', resolve))
+  await setImmediate()
+  return {
+    async report(): Promise<void> {
+      reported.resolve()
+      await failing
+    },
+    async assertNoLoss(): Promise<void> {
+      const count = await acknowledged
+      await Promise.all([a.close(), b.close()])
+      t.ok((await endAfterRestart(root, 'b')) >= count, 'an acknowledged write is stored')
+    },
+  }
+}
+
+t.test('closing the database does not acknowledge a write that waits after a torn one', async (t) => {
+  const { root } = await setUp(t)
+  const database: LogDatabase = root.sublevel('held')
+  await createLog({ database, name: 'c' })
+  const held = await openLog({ database, name: 'c' })
+  database.batch = () => new Promise(() => undefined)
+  void held.append(batches)
+  const write = await appendAfterTear(t, root)
+  await write.report()
+  await root.close()
+  await write.assertNoLoss()
+})
+
+t.test('a flush after a reopening does not acknowledge an earlier write', async (t) => {
+  const { root } = await setUp(t)
+  const write = await appendAfterTear(t, root)
+  await root.close()
+  await root.open()
+  await write.report()
+  await write.assertNoLoss()
+})
+
+t.test('a reopening that deletes the torn file does not count as a flush', async (t) => {
+  const { root, database } = await setUp(t)
+  database.compactRange = async () => {
+    await root.close()
+    await root.open()
+  }
+  const write = await appendAfterTear(t, root)
+  await write.report()
+  await write.assertNoLoss()
+})
