@@ -41,6 +41,8 @@ export class LeaderFinder<Place> {
   #next = 0
   /** Identifies the search in progress. */
   #current: object | undefined
+  /** The highest term of the nodes that would take over, until a search ends at another node. */
+  #takeoverTerm = 0
 
   constructor(options: LeaderFinderOptions<Place>) {
     this.#options = options
@@ -64,6 +66,7 @@ export class LeaderFinder<Place> {
     const take = (leader: KnownLeader | undefined, askedMs: number, showsLoss: boolean): void => {
       if (leader === undefined || isOver()) return
       this.#current = undefined
+      if (!leader.takesOver) this.#takeoverTerm = 0
       onFound(leader, clock.now() - askedMs >= answerTimeoutMs, showsLoss, askedMs)
     }
     for (let turns = 0; !isOver(); turns++) {
@@ -83,16 +86,30 @@ export class LeaderFinder<Place> {
         question.isPending = false
         if (this.#questions.get(place) === question) this.#questions.delete(place)
       })
-      // A client that used each such node in turn would always depose the one that has just taken over for it.
-      const mayTakeOver = places.length === 1 || turns >= places.length
+      const hasAskedAll = places.length === 1 || turns >= places.length
       // A node that fails is skipped, and the caller's deadline reports that no leader was found. A late response still counts,
       // because on a slow link every one is late.
       const taken = response.then(
         (leader) =>
-          take(leader?.takesOver && !mayTakeOver ? undefined : leader, askedMs, previous?.isPending === true),
+          take(
+            this.#prefers(leader) || hasAskedAll ? leader : undefined,
+            askedMs,
+            previous?.isPending === true,
+          ),
         () => undefined,
       )
       if (waits) await within(clock, answerTimeoutMs, taken)
     }
+  }
+
+  /**
+   * A client that used each node that takes over in turn would always depose the one that has just done so for it. But their terms
+   * expose a deposed leader that cannot read the log. It names itself indefinitely, and would otherwise win every search.
+   */
+  #prefers(leader: KnownLeader | undefined): boolean {
+    if (leader === undefined) return false
+    if (!leader.takesOver) return leader.term >= this.#takeoverTerm
+    this.#takeoverTerm = Math.max(this.#takeoverTerm, leader.term)
+    return false
   }
 }
