@@ -48,7 +48,7 @@ export class ProducerThrottle {
   holdMs(producer: Producer): number {
     const account = this.#accounts.get(producer.connection)
     const leftMs = account === undefined ? firstHoldMs : account.throttledUntilMs - this.#clock.now()
-    return Math.min(leftMs, this.#quotas.charge(rate, producer, 0))
+    return leftMs > 0 ? Math.min(leftMs, this.#quotas.charge(rate, producer, 0)) : 0
   }
 
   /** Counts the bytes of a request. @returns the throttle time of its response, in milliseconds */
