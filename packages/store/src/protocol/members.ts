@@ -29,7 +29,7 @@ export interface Members {
   remove(id: number, options?: { readonly force?: boolean }): Promise<void>
   /**
    * Transfers leadership to `to`, or to the fit voter with the longest log. That takes one election. If a voter other than `to`
-   * wins, the call tries at most twice more, and then fails with STORE_MEMBERS_REFUSED.
+   * wins, the call tries again for `commandTimeoutMs`, and then fails with STORE_MEMBERS_REFUSED.
    *
    * @returns the new leader
    * @throws what `join` throws

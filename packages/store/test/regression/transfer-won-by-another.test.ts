@@ -31,8 +31,7 @@ t.test('a transfer to a voter that never wins is refused', async (t) => {
   )
 })
 
-t.test('a transfer to a voter that never wins causes three elections', async (t) => {
+t.test('a transfer outlasts many elections, as it must beside leaders of release 0.10', async (t) => {
   let elections = 0
-  await t.rejects(transfer(() => 1 + (++elections % 2)))
-  t.equal(elections, 3)
+  t.equal(await transfer(() => (++elections < 12 ? 1 + (elections % 2) : 3)), 3)
 })

@@ -13,12 +13,6 @@ import { wasNotExecuted } from '../../protocol/not-executed.ts'
 /** Milliseconds between two checks for a leader. */
 const retryMs = 50
 
-/**
- * The elections that one transfer may cause. A healthy target wins the first, unless the leader runs a release up to 0.10. Each
- * one pauses writes, so a target that keeps losing is given up.
- */
-const maxElections = 3
-
 /** Options of a membership request. */
 export interface LeaderRequestOptions {
   readonly clock: Clock
@@ -62,20 +56,9 @@ async function repeatUntilDue(
   request: MembersRequest,
 ): Promise<unknown> {
   const dueMs = clock.now() + timeoutMs
-  let elections = 0
   for (;;) {
-    const reply = await ask(request)
-    if ('answer' in reply) {
-      if (request.do !== 'transfer' || request.to === undefined || reply.answer === request.to)
-        return reply.answer
-      // Another voter has won, and gets the request next.
-      elections += 1
-      if (elections >= maxElections || clock.now() >= dueMs)
-        throw new StoreError(
-          'STORE_MEMBERS_REFUSED',
-          `node ${String(reply.answer)} was elected, not node ${request.to}`,
-        )
-    }
+    const reply = unlessOtherLeads(request, await ask(request))
+    if ('answer' in reply) return reply.answer
     if ('refused' in reply && !(reply.isUnknown && mayRepeat(request) && clock.now() < dueMs)) {
       throw new StoreError(reply.isUnknown ? 'STORE_OUTCOME_UNKNOWN' : 'STORE_MEMBERS_REFUSED', reply.refused)
     }
@@ -102,6 +85,21 @@ export async function removeVoter(
     if (force !== true || !isAtRisk) throw error
     return request({ do: 'remove', id, force })
   })
+}
+
+/**
+ * A transfer ends with an election, which another voter may win if the target is slow. The request is then sent to the winner.
+ * Only time limits that: leaders of releases up to 0.10 give the target no head start, so it may need a dozen elections.
+ */
+function unlessOtherLeads(request: MembersRequest, reply: MembersReply): MembersReply {
+  if (
+    request.do !== 'transfer' ||
+    request.to === undefined ||
+    !('answer' in reply) ||
+    reply.answer === request.to
+  )
+    return reply
+  return { waitsFor: `node ${String(reply.answer)} was elected, not node ${request.to}` }
 }
 
 /** Sends a request to another node, and classifies the outcome if there is no response. @throws STORE_NOT_AUTHORIZED */
