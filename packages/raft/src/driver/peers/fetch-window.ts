@@ -220,7 +220,9 @@ export class FetchWindow {
     const end = this.#end ?? (isLost ? arrived[0] : undefined)
     if (end === undefined) return undefined
     if ('outcome' in end) return end.outcome
-    const { request, response, transitMs, mayHaveQueued } = end
+    const { request, response, transitMs } = end
+    // A leader that sends a part also answers the spare fetches. Those responses share the link with the part, and may arrive first.
+    const mayHaveQueued = end.mayHaveQueued || this.#inFlight > 0
     const { batchPart, snapshotId, divergingEpoch, ...rest } = response
     const timing = response.heldMs === undefined ? {} : { transitMs, mayHaveQueued }
     const hasContent = (batchPart ?? snapshotId ?? divergingEpoch ?? response.batches[0]) !== undefined

@@ -37,3 +37,12 @@ t.test('a part that answers a spare fetch is timed from that fetch, and ends the
   t.equal(window.take(), undefined)
   t.throws(() => window.fetch(fetchAt(2), 550), { name: 'InvariantError' })
 })
+
+t.test('an empty response that overtakes a part is no measure of the latency', async (t) => {
+  const window = new FetchWindow(1, 2, fetchAt(0))
+  window.received(window.fetch(fetchAt(0), 0)[0]!, batchAt(0, 0), 0)
+  window.take()
+  const [spare] = window.fetch(fetchAt(1), 10)
+  window.received(spare!, { ...fetched(1, [], 0), heldMs: 0 }, 210)
+  t.match(window.take(), { response: { transitMs: 200, mayHaveQueued: true } })
+})
