@@ -1,5 +1,6 @@
 // Virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { restoreStore } from '../../src/index.ts'
 import { archived, MemoryBucket } from '../support/archiving.ts'
@@ -7,11 +8,11 @@ import { people } from '../support/people.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 
 /** Node 3 leads, and the second of its two rows waits for the next chunk. */
-async function withUnsentRow(t: Test) {
+async function withUnsentRow(t: Test, optionsOf: (id: number) => object = () => ({})) {
   const nodes = await threeNodes(t)
   const { node, logged } = nodes
   const bucket = new MemoryBucket()
-  await nodes.openAll(people, () => ({ archive: { bucket, intervalMs: 10_000 } }))
+  await nodes.openAll(people, (id) => ({ archive: { bucket, intervalMs: 10_000 }, ...optionsOf(id) }))
   await node(3).execute.describe({ user: 'ann', text: 'base' })
   await archived(node(3))
   await node(3).execute.describe({ user: 'ann', text: 'chunk' })
@@ -68,5 +69,19 @@ t.test('a former leader leaves its writes to its successor', async (t) => {
   await close([3], 0)
   bucket.isAway = false
   await close([2, 1], 4_000)
+  t.same(await outcome(), { rows: 2, warnings: [] })
+})
+
+t.test('a former leader sends its writes if its successor closes before its first commit', async (t) => {
+  const network = memoryNetwork({ latencyMs: 20 })
+  const peers = { 1: 'node-1', 2: 'node-2', 3: 'node-3' }
+  const { node, outcome } = await withUnsentRow(t, (id) => ({
+    peers,
+    transport: network.transport(`node-${id}`),
+  }))
+  await node(3).members.transferLeadership(1)
+  const startMs = performance.now()
+  await Promise.all([1, 2, 3].map((id) => node(id).close()))
+  t.ok(performance.now() - startMs < 1_000, 'it waits for no timeout')
   t.same(await outcome(), { rows: 2, warnings: [] })
 })

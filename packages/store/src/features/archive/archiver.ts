@@ -71,6 +71,7 @@ export class Archiver implements NodeArchiver {
   #cancelLimit: Cancel | undefined
   #leads = false
   #hasLeader = false
+  #onNoLeader: (() => void) | undefined
   /** The last offset that this node may have written as the leader. It is Infinity until the node knows of a successor. */
   #ledUntil = 0
   #hasMoved = false
@@ -168,7 +169,8 @@ export class Archiver implements NodeArchiver {
     this.#leads = isOwn
     this.#hasLeader = hasLeader
     if (isOwn) this.#ledUntil = Infinity
-    else if (hasLeader) this.#ledUntil = Math.min(this.#ledUntil, this.#backlog.last.offset)
+    else if (hasLeader) this.#ledUntil = this.#ledOffset
+    else this.#onNoLeader?.()
     this.#ownsHead = false
   }
 
@@ -177,7 +179,8 @@ export class Archiver implements NodeArchiver {
       if (this.#ports === undefined) return
       if (this.#leads) await this.#drainAsLeader(this.#ports)
       // It may also have resigned meanwhile.
-      if (!this.#hasLeader) await this.#drainWithoutLeader(this.#ports)
+      if (this.#leads || this.#ledOffset <= (this.#writers?.chunks.restorable ?? 0)) return
+      if (!(await this.#hasSuccessor(this.#ports))) await this.#drainWithoutLeader(this.#ports)
     }))
   }
 
@@ -199,11 +202,23 @@ export class Archiver implements NodeArchiver {
     await this.#writers.upkeep.writeBaseIfDue()
   }
 
+  get #ledOffset(): number {
+    return Math.min(this.#ledUntil, this.#backlog.last.offset)
+  }
+
+  /** An elected node archives nothing before its first commit, and may close sooner. A barrier shows that it has got that far. */
+  async #hasSuccessor({ node, clock }: WriterPorts): Promise<boolean> {
+    if (!this.#hasLeader) return false
+    const outcome = Promise.withResolvers<boolean>()
+    const deny = (this.#onNoLeader = (): void => outcome.resolve(false))
+    node.confirm().then(() => outcome.resolve(true), deny)
+    return outcome.promise.finally(clock.setTimer(closeMs / 3, deny))
+  }
+
   /** A leader whose voters close first has resigned when it closes, and has no successor that sends its last writes. */
   async #drainWithoutLeader(ports: WriterPorts): Promise<void> {
-    const offset = Math.min(this.#ledUntil, this.#backlog.last.offset)
+    const offset = this.#ledOffset
     const known = this.#writers?.chunks
-    if (offset <= (known?.restorable ?? 0)) return
     if (this.#hasMoved) return known?.send()
     const lineage = lineageOf(ports.node.replicated().state)
     if (lineage === undefined || this.#hasEnded(lineage)) throw new Error('no leader has begun the archive')
