@@ -85,3 +85,22 @@ t.test('a former leader sends its writes if its successor closes before its firs
   t.ok(performance.now() - startMs < 1_000, 'it waits for no timeout')
   t.same(await outcome(), { rows: 2, warnings: [] })
 })
+
+t.test('a removed leader leaves the first base to the successor that is being elected', async (t) => {
+  const network = memoryNetwork({ latencyMs: 5 })
+  const nodes = await threeNodes(t)
+  const { node, logged } = nodes
+  const archive = { bucket: new MemoryBucket() }
+  const peers = { 1: 'node-1', 2: 'node-2', 3: 'node-3' }
+  await nodes.openAll(people, (id) => ({ archive, peers, transport: network.transport(`node-${id}`) }))
+  await node(3).execute.describe({ user: 'ann', text: 'first' })
+  await node(3).members.remove(3)
+  const startMs = performance.now()
+  await node(3).close()
+  t.ok(performance.now() - startMs < 500, `it closed after ${performance.now() - startMs} ms`)
+  await archived(node(1))
+  t.same(
+    logged.filter(({ code }) => code.includes('ARCHIVE')),
+    [],
+  )
+})

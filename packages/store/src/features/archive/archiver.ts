@@ -19,6 +19,7 @@ import { ArchiveObjects, type ArchiveObjectsOptions } from './objects.ts'
 import { rivalsAt } from './read/fork-detector.ts'
 import { Backlog } from './write/backlog.ts'
 import { ChunkWriter } from './write/chunk-writer.ts'
+import { FormerLeader } from './write/former-leader.ts'
 import { describeFork } from './write/leave.ts'
 import { policyOf, type WriterPorts } from './write/ports.ts'
 import { Upkeep } from './write/upkeep.ts'
@@ -63,6 +64,7 @@ export class Archiver implements NodeArchiver {
   readonly #objects: ArchiveObjects
   readonly #unsent: Lag
   readonly #unbased: Lag
+  readonly #formerLeader = new FormerLeader()
   #chunkRetry: Retry | undefined
   #writers: { readonly chunks: ChunkWriter; readonly upkeep: Upkeep } | undefined
   #ports: WriterPorts | undefined
@@ -71,9 +73,6 @@ export class Archiver implements NodeArchiver {
   #cancelLimit: Cancel | undefined
   #leads = false
   #hasLeader = false
-  #onNoLeader: (() => void) | undefined
-  /** The last offset that this node may have written as the leader. It is Infinity until the node knows of a successor. */
-  #ledUntil = 0
   #hasMoved = false
   /** This node has been the leader ever since it last read the head, so it need not adopt the stored head again. */
   #ownsHead = false
@@ -168,9 +167,7 @@ export class Archiver implements NodeArchiver {
   leadership(isOwn: boolean, hasLeader: boolean): void {
     this.#leads = isOwn
     this.#hasLeader = hasLeader
-    if (isOwn) this.#ledUntil = Infinity
-    else if (hasLeader) this.#ledUntil = this.#ledOffset
-    else this.#onNoLeader?.()
+    this.#formerLeader.leadership(isOwn, hasLeader, this.#backlog.last.offset)
     this.#ownsHead = false
   }
 
@@ -179,8 +176,7 @@ export class Archiver implements NodeArchiver {
       if (this.#ports === undefined) return
       if (this.#leads) await this.#drainAsLeader(this.#ports)
       // It may also have resigned meanwhile.
-      if (this.#leads || this.#ledOffset <= (this.#writers?.chunks.restorable ?? 0)) return
-      if (!(await this.#hasSuccessor(this.#ports))) await this.#drainWithoutLeader(this.#ports)
+      if (!this.#leads) await this.#formerLeader.drain(this.#ports, this.#writers?.chunks, this.#hasMoved)
     }))
   }
 
@@ -200,34 +196,6 @@ export class Archiver implements NodeArchiver {
     if (this.#writers?.chunks.hasBase !== false) return
     await this.#loops.base
     await this.#writers.upkeep.writeBaseIfDue()
-  }
-
-  get #ledOffset(): number {
-    return Math.min(this.#ledUntil, this.#backlog.last.offset)
-  }
-
-  /** An elected node archives nothing before its first commit, and may close sooner. A barrier shows that it has got that far. */
-  async #hasSuccessor({ node, clock }: WriterPorts): Promise<boolean> {
-    if (!this.#hasLeader) return false
-    const outcome = Promise.withResolvers<boolean>()
-    const deny = (this.#onNoLeader = (): void => outcome.resolve(false))
-    node.confirm().then(() => outcome.resolve(true), deny)
-    return outcome.promise.finally(clock.setTimer(closeMs / 3, deny))
-  }
-
-  /** A leader whose voters close first has resigned when it closes, and has no successor that sends its last writes. */
-  async #drainWithoutLeader(ports: WriterPorts): Promise<void> {
-    const offset = this.#ledOffset
-    const known = this.#writers?.chunks
-    if (this.#hasMoved) return known?.send()
-    const lineage = lineageOf(ports.node.replicated().state)
-    if (lineage === undefined || this.#hasEnded(lineage)) throw new Error('no leader has begun the archive')
-    const chunks = known?.lineage === lineage.id ? known : new ChunkWriter(ports, lineage.id)
-    await chunks.refresh()
-    // Only a barrier can tell another log's head, and a new run needs a base. Both need a leader.
-    if (offset > chunks.restorable && chunks.stranger === undefined && chunks.continuesHead())
-      await chunks.send()
-    if (offset > chunks.restorable) throw new Error('they need a new base, and there is no leader')
   }
 
   /** A base that preceded a requested history would lack the events that are acknowledged already. */
