@@ -105,7 +105,10 @@ t.test(
 
     await cluster.store.close()
     for (const id of [11, 12, 13, 1, 2, 3]) await cluster.stop(id)
-    await Promise.all([1, 2, 3].map((id) => cluster.wipe(id).then(() => cluster.start(id))))
+    for (const id of [1, 2, 3]) await cluster.wipe(id)
+    // A controller outlasts a late start of the others.
+    await cluster.start(1, 'retrying')
+    await Promise.all([cluster.printed('controller 1 runs'), cluster.start(2), cluster.start(3)])
     await t.resolves(cluster.start(11, 'this disk belongs to another cluster'))
   },
 )
