@@ -5,6 +5,7 @@ import type { MonitoredStore, MonitorPort } from '@quorate/store/internal'
 import { Counter, Gauge, Histogram, Registry } from 'prom-client'
 import type { Reply } from '../http/access.ts'
 import { registerFleetMetrics } from './fleet-metrics.ts'
+import { registerPartMetrics } from './part-metrics.ts'
 import { bucketsMs, registerPortMetrics, registerProcessMetrics } from './port-metrics.ts'
 
 /** The values of one gauge: by the value of its label, or a single one. */
@@ -102,6 +103,7 @@ export class StoreRegistry implements Omit<MonitorPort, 'watch'> {
   readonly #registry = new Registry()
   readonly #gauges = new Map<Scraped, Gauge>()
   readonly #setFleets = registerFleetMetrics(this.#registry)
+  readonly #setParts = registerPartMetrics(this.#registry)
   readonly #handlers: Histogram
   #scraping: Promise<Reply> | undefined
 
@@ -161,6 +163,7 @@ export class StoreRegistry implements Omit<MonitorPort, 'watch'> {
       else for (const [name, value] of samples) if (value !== undefined) gauge.set({ [label]: name }, value)
     }
     this.#setFleets(store)
+    this.#setParts(store)
     return {
       status: 200,
       body: await this.#registry.metrics(),

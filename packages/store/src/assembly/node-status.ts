@@ -2,6 +2,8 @@ import type { Cancel } from '@quorate/base'
 import type { StoreError } from '../errors.ts'
 import { healthOf } from '../problems/backend-health.ts'
 import { withCauses } from '../problems/causes.ts'
+import { type HealthView, PartHealth } from '../problems/part-health.ts'
+import type { Memories } from '../state-machine/commands/transaction.ts'
 import { bounds, type StoreProblem, type Trouble } from '../problems/problem.ts'
 import type { Leadership } from '../protocol/ordering.ts'
 import type { QuorumView } from '../protocol/quorum-view.ts'
@@ -28,7 +30,7 @@ import type { NodeTables } from '../node/tables/node-tables.ts'
 /** The parts of a node that its status describes. */
 export interface NodeStatusOptions extends Pick<
   PartOptions,
-  'ordering' | 'archiver' | 'machine' | 'clock' | 'logger' | 'problems'
+  'engine' | 'ordering' | 'archiver' | 'machine' | 'clock' | 'logger' | 'problems'
 > {
   readonly clocks: ClockWatch
   readonly replica: Replica
@@ -40,6 +42,8 @@ export interface NodeStatusOptions extends Pick<
   readonly catchUp: CatchUp
   readonly disk: DiskGuard | undefined
   readonly meter: StoreMeter | undefined
+  /** Those of this node's leadership, if it leads. */
+  readonly memories: () => Memories | undefined
   /** Called with each periodic check. */
   readonly onCheck: () => void
 }
@@ -53,6 +57,7 @@ const maxRelayedProblems = 20
 /** Decides whether a node is ready and fit to lead, checks its problems every second, and assembles its status. */
 export class NodeStatus {
   readonly periodic: PeriodicHealth
+  readonly parts: PartHealth
   readonly #options: NodeStatusOptions
   readonly #members: MemberStatuses
   readonly #indexLag: Lag
@@ -76,6 +81,7 @@ export class NodeStatus {
   constructor(options: NodeStatusOptions) {
     this.#options = options
     this.periodic = new PeriodicHealth(options, options.meter)
+    this.parts = new PartHealth(options.engine.root.definition, () => this.#healthView())
     this.#members = new MemberStatuses(options)
     this.#vitals = new Vitals(options)
     const { machine, logger } = options
@@ -102,6 +108,7 @@ export class NodeStatus {
         this.#vitals.check({ delayMs, isReady: this.isReady, hasPeers: this.#members.hasPeers })
       this.#options.onCheck()
       this.#memory?.check()
+      this.parts.check()
       this.#check()
     })
   }
@@ -182,18 +189,12 @@ export class NodeStatus {
   #ownStatus(view: QuorumView | undefined, problems: StoreProblem[]): NonNullable<Readiness['status']> {
     const { ordering, replica, history, purges, projections, disk, archiver } = this.#options
     const leaderId = this.#failure ? undefined : (view ?? this.#leadership)?.leaderId
-    const own = view?.members.find(({ directoryId }) => directoryId === view.directoryId)
     const unpurgedSinceMs = replica.history?.erasure?.unpurgedSinceMs ?? 0
     const freeBytes = disk?.freeBytes
     return {
       nodeId: ordering.nodeId,
       release,
-      role:
-        leaderId === ordering.nodeId
-          ? 'leader'
-          : view === undefined || own?.isVoter === true
-            ? 'follower'
-            : 'observer',
+      role: leaderId === ordering.nodeId ? 'leader' : isObserver(view) ? 'observer' : 'follower',
       ...(leaderId !== undefined && { leaderId }),
       ready: this.isReady,
       offset: replica.folded.state.offset,
@@ -232,6 +233,18 @@ export class NodeStatus {
     )
       return false
     return this.#wasIndexed && !replica.lacksIndexes
+  }
+
+  #healthView(): HealthView | undefined {
+    const { ordering, engine, replica, clock } = this.#options
+    if (!this.isReady || isObserver(ordering.members?.view())) return undefined
+    const memories = this.#options.memories()
+    return {
+      image: engine.imageOf(replica.folded.state),
+      nowMs: clock.now(),
+      isLeader: memories !== undefined,
+      memory: (part) => memories?.get(engine.root)?.get(part) as never,
+    }
   }
 
   #watchMembers(): void {
@@ -278,7 +291,13 @@ export class NodeStatus {
       yield { code: 'STORE_NO_LEADER', message: 'no process leads the store; check the log backend', afterMs }
     yield* history.troubles()
     yield* this.periodic.troubles()
+    yield* this.parts.troubles
     yield migrations.trouble
     yield disk?.trouble
   }
+}
+
+function isObserver(view: QuorumView | undefined): boolean {
+  const own = view?.members.find(({ directoryId }) => directoryId === view.directoryId)
+  return view !== undefined && own?.isVoter !== true
 }

@@ -14,7 +14,7 @@ import type {
   RecordOf,
   RowChanges,
 } from '../schema/definition/parts.ts'
-import type { CommandPlan, Slot } from '../schema/definition/plan.ts'
+import type { CommandPlan, ScopePlan, Slot } from '../schema/definition/plan.ts'
 import { StoreError, upgradePending } from '../errors.ts'
 import { type Compiled, compile, explained } from './apply/compiled.ts'
 import { RecordApplier } from './apply/record-applier.ts'
@@ -205,6 +205,11 @@ export class Engine<D extends Definition = Definition> {
     return byScope(handlers, plan.root, (handler) =>
       handler.changes?.(older.images[handler.slot.index], newer.images[handler.slot.index]),
     ) as RowChanges<D>
+  }
+
+  /** The top level of the definition. */
+  get root(): ScopePlan {
+    return this.#compiled.plan.root
   }
 
   /** The parts that have records. */

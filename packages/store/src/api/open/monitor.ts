@@ -8,6 +8,7 @@ import type { Caller } from '../../client/calls/caller.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Asker } from '../../protocol/asker.ts'
 import type { ConsumerInfo } from '../../features/consumers/consumer-reads.ts'
+import type { PartGauge } from '../../problems/part-health.ts'
 import type { StoreStatus } from '../../protocol/status.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import { imageState } from '../../state-machine/engine.ts'
@@ -58,6 +59,8 @@ export interface MonitoredStore extends MonitoredOptions {
   consumers(): Promise<ConsumerInfo[]>
   /** By this node's image. */
   fleets(): FleetCounts[]
+  /** What the definition's parts reported at the last check. */
+  gauges(): readonly PartGauge[]
   /** Adds the message of its last failure, which takes a request to the leader. */
   withMessage(consumer: ConsumerInfo, asker: Asker | undefined): Promise<ConsumerInfo>
   reads(asker: Asker | undefined): NodeReads
@@ -83,6 +86,7 @@ export function monitored(node: StoreNode<any>, options: MonitoredOptions): Moni
     status: () => node.status(),
     consumers: () => node.survey.known(),
     fleets: () => fleetCounts(node.engine.tables, Reflect.get(node.image, imageState) as State),
+    gauges: () => node.partGauges,
     withMessage(consumer, asker) {
       const call: Caller['call'] = (command, input, take, given) =>
         node.commands.call(command, input, take, given, asker)

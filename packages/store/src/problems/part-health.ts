@@ -1,0 +1,61 @@
+import type { Definition, Image, Memory } from '../schema/definition/parts.ts'
+import type { Any } from '../schema/definition/any.ts'
+import type { Trouble } from './problem.ts'
+
+/** What a {@link HealthCheck} may read. */
+export interface HealthView<D extends Definition = Definition> {
+  /** The committed image of the whole definition. */
+  readonly image: Image<D>
+  /** On the monotonic clock. */
+  readonly nowMs: number
+  readonly isLeader: boolean
+  /** The leader's state of a `memory()`, once a command has used it; `undefined` on other nodes. */
+  readonly memory: <Value extends object>(part: Memory<Value, Any>) => Value | undefined
+}
+
+/** A monitor serves it as `quorate_${name}`. */
+export interface PartGauge {
+  readonly name: string
+  readonly help: string
+  readonly value: number
+}
+
+export interface HealthReport {
+  readonly gauges: readonly PartGauge[]
+  readonly troubles: readonly (Trouble | undefined | false)[]
+}
+
+/** A ready node calls it once a second, unless it is an observer. It must be quick, and must not throw or write. */
+export type HealthCheck<D extends Definition = Definition> = (view: HealthView<D>) => HealthReport
+
+/**
+ * A top-level part of a definition may have a function under this key, which creates one node's {@link HealthCheck}. The symbol is
+ * registered, so that a package which loads only the store's core can name it.
+ */
+const createHealthCheck = Symbol.for('quorate.health')
+
+/** The gauges and troubles of a definition's parts. A status or a scrape only reads the result of the last check. */
+export class PartHealth implements HealthReport {
+  gauges: HealthReport['gauges'] = []
+  troubles: HealthReport['troubles'] = []
+  readonly #factories: readonly (() => HealthCheck)[]
+  readonly #view: () => HealthView | undefined
+  #checks: readonly HealthCheck[] | undefined
+
+  /** @param view - returns `undefined` while this node must not report, as when its image may be stale */
+  constructor(definition: Definition, view: () => HealthView | undefined) {
+    this.#factories = Object.values(definition).flatMap(
+      (part) => (Reflect.get(part, createHealthCheck) as (() => HealthCheck) | undefined) ?? [],
+    )
+    this.#view = view
+  }
+
+  check(): void {
+    if (this.#factories.length === 0) return
+    const view = this.#view()
+    this.#checks ??= this.#factories.map((create) => create())
+    const reports = view === undefined ? [] : this.#checks.map((check) => check(view))
+    this.gauges = reports.flatMap(({ gauges }) => gauges)
+    this.troubles = reports.flatMap(({ troubles }) => troubles)
+  }
+}
