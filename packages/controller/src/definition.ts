@@ -23,6 +23,8 @@ import { alterPartitionReassignments } from './operations/partitions/alter-parti
 import { assignReplicasToDirectories } from './operations/partitions/assign-replicas-to-directories.ts'
 import { balanceLeaders, electUncleanLeaders, looking } from './operations/partitions/auto-election.ts'
 import { electLeaders } from './operations/partitions/elect-leaders.ts'
+import { partitionHealth } from './operations/partitions/health.ts'
+import { withHealth } from './state/with-health.ts'
 import { type ControllerSettings, defaultSettings } from './operations/settings.ts'
 
 /**
@@ -52,7 +54,7 @@ export function defineController(given: ControllerSettings = {}) {
     createPartitions: createPartitions(settings),
     deleteTopics: deleteTopics(settings),
     alterPartition: alterPartition(settings),
-    electLeaders: electLeaders(settings),
+    electLeaders: withHealth(electLeaders(settings), partitionHealth),
     balanceLeaders: balanceLeaders(settings),
     electUncleanLeaders: electUncleanLeaders(settings),
     alterPartitionReassignments: alterPartitionReassignments(settings),

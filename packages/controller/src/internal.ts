@@ -16,3 +16,4 @@ export {
   uncleanEpochs,
 } from './state/comparison.ts'
 export { isrConfirmation } from './state/isr-confirmation.ts'
+export { isBelowMinimum } from './state/minimum-isr.ts'

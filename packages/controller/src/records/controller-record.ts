@@ -61,6 +61,7 @@ export const writes = {
   sweeps: record('SweepRecord', parts.sweeps.fields),
   silences: record('SilenceRecord', parts.silences.fields),
   turns: record('TurnRecord', parts.turns.fields),
+  emptyReplicas: record('EmptyReplicasRecord', parts.emptyReplicas.fields),
   clusterId: record('ClusterIdRecord', { value: parts.clusterId.schema }),
   producerIds: record('ProducerIdsRecord', { value: parts.producerIds.schema }),
 }
@@ -77,6 +78,7 @@ export const removals = {
   sweeps: removal('RemoveSweep', parts.sweeps),
   silences: removal('RemoveSilence', parts.silences),
   turns: removal('RemoveTurn', parts.turns),
+  emptyReplicas: removal('RemoveEmptyReplicas', parts.emptyReplicas),
 }
 
 type Schema = (typeof writes)[keyof typeof writes] | (typeof removals)[keyof typeof removals]

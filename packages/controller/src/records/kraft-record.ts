@@ -14,7 +14,7 @@ export interface KRaftRecord {
  * Converts a store record to the equivalent KRaft record, secrets included. {@link fromKRaft} reverses it, except that KRaft
  * cannot express the failure of a broker's last log directory.
  *
- * @returns undefined for records that KRaft does not have: `clusterId`, `sweeps`, `turns`, `silences`, and those of an application
+ * @returns undefined for records that KRaft does not have: `clusterId`, `sweeps`, `turns`, `silences`, `emptyReplicas`, and those of an application
  */
 export function toKRaft(record: RecordOf<Controller>): KRaftRecord | undefined {
   const found = translations.find(({ part, action }) => part === record.type && action in record)

@@ -5,6 +5,7 @@ import { silences } from './heartbeats.ts'
 import { sweeps } from './sweeps.ts'
 import { configs, type ConfigsImage } from './configs.ts'
 import { controllers } from './controllers.ts'
+import { emptyReplicas } from './empty-replicas.ts'
 import { features } from './features.ts'
 import { ClearElr } from './clear-elr.ts'
 import { PartitionChange, partitions } from './partitions.ts'
@@ -31,6 +32,7 @@ export const cluster = {
   configs,
   features,
   turns,
+  emptyReplicas,
 }
 
 /** Those parts within a transaction. */
@@ -39,4 +41,4 @@ export type Cluster = Tx<typeof cluster>
 /** What decides a partition's leader, in a transaction or in an image. */
 export type ClusterView = ConfigsImage & {
   readonly [Name in 'brokers' | 'features' | 'partitions' | 'topics']: Pick<Cluster[Name], 'get'>
-}
+} & { readonly emptyReplicas: Pick<Cluster['emptyReplicas'], 'get' | 'size'> }

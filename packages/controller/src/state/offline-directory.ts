@@ -15,6 +15,8 @@ export const OfflineDirectory = {
   held: 'AAAAAAAAAAAAAAAAAAAAYw',
   /** The replica's broker has discarded a write to its log, and cannot tell whether that was acknowledged. */
   inDoubt: 'AAAAAAAAAAAAAAAAAAAAYA',
+  /** The application has given up the replica with `broker.suspend`, and still has its data. */
+  suspended: 'AAAAAAAAAAAAAAAAAAAAXw',
 } as const
 
 /** The log directory of a broker's replica; `undefined` if none is known. */

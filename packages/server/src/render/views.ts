@@ -193,6 +193,7 @@ const offlineReasons: ReadonlyMap<string, string> = new Map([
   [OfflineDirectory.diskFull, 'disk full'],
   [OfflineDirectory.held, 'held'],
   [OfflineDirectory.inDoubt, 'in doubt'],
+  [OfflineDirectory.suspended, 'suspended'],
 ])
 
 /** One line a partition. */

@@ -26,6 +26,8 @@ type State = 'fenced' | 'unfenced' | 'leaving' | 'gone'
  * Records a broker's heartbeat and returns its state. A broker is unfenced once it has applied its own registration. It may
  * shut down once it leads no partition and all other brokers know that. Heartbeats travel inside the broker's metadata fetch.
  *
+ * The result also has the controller's `sessionTimeoutMs`, from release 0.11.
+ *
  * Refuses with STALE_BROKER_EPOCH: the broker must register again.
  */
 export const heartbeat = ({ partitionsInTurn, sessionTimeoutMs }: Settings) =>
@@ -47,6 +49,7 @@ export const heartbeat = ({ partitionsInTurn, sessionTimeoutMs }: Settings) =>
       // Later leaders must not count that missed time.
       tx.silences.delete(brokerId)
       const isCaughtUp = currentMetadataOffset >= broker.registeredAt
+      const session: { readonly sessionTimeoutMs?: number } = { sessionTimeoutMs }
       if (goOn(tx, brokerId, partitionsInTurn)) {
         if (broker.fenced || !broker.inControlledShutdown || asked.offlineLogDirs.length > 0) return again
         const { movingSinceMs = at.up } = heard
@@ -54,7 +57,7 @@ export const heartbeat = ({ partitionsInTurn, sessionTimeoutMs }: Settings) =>
         if (at.up - movingSinceMs < sessionTimeoutMs / 4) return again
         // Without a response its session would expire, and it would stop while it still leads.
         tx.sweeping.own.add(brokerId)
-        return { isCaughtUp, isFenced: false, shouldShutDown: false }
+        return { isCaughtUp, isFenced: false, shouldShutDown: false, ...session }
       }
       const failed = broker.logDirs.filter((id) => asked.offlineLogDirs.includes(id))
       if (failed.length > 0) {
@@ -87,6 +90,7 @@ export const heartbeat = ({ partitionsInTurn, sessionTimeoutMs }: Settings) =>
         isCaughtUp,
         isFenced,
         shouldShutDown: next === 'gone',
+        ...session,
       }
     },
     { withFetch: true },

@@ -1,6 +1,7 @@
 import type { Cluster } from '../../state/cluster.ts'
 import type { Heard } from '../../state/heartbeats.ts'
 import { changePartition, completeReassignment } from '../partitions/change-partition.ts'
+import { emptyOf, hasOwnData } from '../../state/emptiness.ts'
 import type { PartitionTarget } from '../partitions/partition-change.ts'
 import type { Partition, PartitionKey } from '../../state/partition.ts'
 import { beforeAll, type PartitionSlice } from '../../state/packed/partition-rows.ts'
@@ -45,7 +46,8 @@ export function sweep(
     const target =
       cause === 'back'
         ? { election: rules.election }
-        : targetWithout(partition, { brokerId, cause, failed }, isHandingOver, rules)
+        : (targetWithout(partition, { brokerId, cause, failed }, isHandingOver, rules) ??
+          targetOfOutsider(tx, partition, { brokerId, cause }, rules))
     if (target !== undefined) changePartition(tx, partition, target, rules)
   }
   if (next !== undefined) tx.sweeps.set({ brokerId, cause, failed, topicId: next[0], partitionId: next[1] })
@@ -97,4 +99,15 @@ function targetWithout(
     return { election: rules.election }
   const target = { isr: isr.filter((id) => id !== brokerId), election: rules.election }
   return cause === 'lost' ? { ...target, lostReplica: brokerId } : target
+}
+
+/** A replica that cannot be elected still matters if it is, or was, the only one with an application's data. */
+function targetOfOutsider(
+  tx: Cluster,
+  partition: Partition,
+  { brokerId, cause }: Pick<Sweep, 'brokerId' | 'cause'>,
+  { election }: TopicRules,
+): PartitionTarget | undefined {
+  if (cause === 'lost' && hasOwnData(tx, brokerId)) return { election, lostReplica: brokerId }
+  return cause === 'gone' && emptyOf(tx, partition).length > 0 ? { election } : undefined
 }

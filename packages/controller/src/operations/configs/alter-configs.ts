@@ -1,3 +1,4 @@
+import { clearEligibleLeaders } from '../../state/emptiness.ts'
 import type { Cluster } from '../../state/cluster.ts'
 import { type Failure, failure } from '../../failure.ts'
 import type { Settings } from '../settings.ts'
@@ -69,7 +70,7 @@ export function writeChanges(tx: Cluster, resource: Resource, changes: ConfigCha
     else tx.configs.set({ resourceType, resourceName, name, value })
     // Replicas that were eligible under the previous minimum may not have every committed record now.
     if (name === minimum && hasEligibleLeaders(tx))
-      tx.ClearElr({ topicName: resourceType === ConfigResource.topic ? resourceName : '' })
+      clearEligibleLeaders(tx, resourceType === ConfigResource.topic ? resourceName : '')
   }
 }
 

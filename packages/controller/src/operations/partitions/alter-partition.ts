@@ -7,6 +7,8 @@ import { type Failure, failure } from '../../failure.ts'
 import type { Settings } from '../settings.ts'
 import { eachPartition, topicList } from './each-partition.ts'
 import { changePartition } from './change-partition.ts'
+import { writeChange } from '../../state/emptiness.ts'
+import { suspensionOf } from './waiting.ts'
 import type { Partition } from '../../state/partition.ts'
 import { type RulesByTopic, rulesByTopic } from './rules.ts'
 
@@ -85,7 +87,7 @@ function alter(
     election: rules.election,
   }
   if (!changePartition(tx, before, target, rules) && confirmsIsr(tx.brokers.get(brokerId)!))
-    tx.PartitionChange({ topicId, partitionId: partitionIndex })
+    writeChange(tx, { topicId, partitionId: partitionIndex })
   const { leader: leaderId, ...after } = tx.partitions.get([topicId, partitionIndex])!
   if (leaderId !== brokerId)
     return failure('NEW_LEADER_ELECTED', `the ISR was changed, and broker ${leaderId} is the new leader`)
@@ -120,6 +122,9 @@ function faultOf(tx: Cluster, { brokerId, before, want }: Asked): Parameters<typ
     return ['INVALID_REQUEST', 'the ISR must hold only the leader while it recovers']
   if (want.leaderRecoveryState === 1 && leaderRecoveryState === 0)
     return ['INVALID_REQUEST', 'a recovered leader cannot return to recovering']
+  // A leader of 0.10 would add such a replica again.
+  const suspended = isr.find((id) => !before.isr.includes(id) && suspensionOf(tx, before, id) !== undefined)
+  if (suspended !== undefined) return ['INELIGIBLE_REPLICA', `broker ${suspended} has suspended its replica`]
   const other = want.newIsrWithEpochs.find(
     (member) =>
       !isActive(tx, member.brokerId) ||

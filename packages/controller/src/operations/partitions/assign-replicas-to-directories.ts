@@ -7,6 +7,7 @@ import { OfflineDirectory } from '../../state/offline-directory.ts'
 import type { Settings } from '../settings.ts'
 import { areFew, areMany, eachPartition } from './each-partition.ts'
 import { changePartition } from './change-partition.ts'
+import { hasOwnData, writeChange } from '../../state/emptiness.ts'
 import { hasDirectory, type RulesByTopic, rulesByTopic } from './rules.ts'
 
 /**
@@ -102,15 +103,18 @@ export function assignReplica(
   )
   changePartition(tx, before, { directories }, rules)
   const now = tx.partitions.get([topicId, partitionIndex])!
+  // A resumed replica may be the one that the partition waits for.
+  if (now.leader === -1 && hasOwnData(tx, brokerId) && hasDirectory(tx, brokerId, own))
+    changePartition(tx, now, { election: rules.election }, rules)
   if (hasDirectory(tx, brokerId, own) || !(isDamaged || now.isr.includes(brokerId))) return undefined
   const target = { isr: now.isr.filter((id) => id !== brokerId), election: rules.election }
-  changePartition(tx, now, target, rules)
+  changePartition(tx, now, isDamaged ? { ...target, damagedReplica: brokerId } : target, rules)
   // A new leader epoch makes the leader forget how far the damaged log reached. It would otherwise add the replica back at once.
   if (
     isDamaged &&
     now.leader !== -1 &&
     tx.partitions.get([topicId, partitionIndex])!.leaderEpoch === now.leaderEpoch
   )
-    tx.PartitionChange({ topicId, partitionId: partitionIndex, leader: now.leader })
+    writeChange(tx, { topicId, partitionId: partitionIndex, leader: now.leader })
   return undefined
 }

@@ -2,12 +2,13 @@ import { again, command, memory } from '@quorate/store/core'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import type { Settings } from '../settings.ts'
 import { changePartition } from './change-partition.ts'
+import { deleteObsolete } from '../../state/emptiness.ts'
 import type { Election } from './partition-change.ts'
 import { beforeAll, type PartitionSlice } from '../../state/packed/partition-rows.ts'
 import { rulesByTopic, type TopicRules } from './rules.ts'
 
 /** The cursors of the periodic scans. A new leader starts from the beginning. */
-export const looking = memory({}, () => ({ misled: beforeAll, leaderless: beforeAll }))
+export const looking = memory({}, () => ({ misled: beforeAll, leaderless: beforeAll, empty: beforeAll }))
 
 /** Moves partition leadership back to the preferred replicas. The active controller runs it periodically. */
 export const balanceLeaders = ({ balanceIntervalMs, partitionsInTurn }: Settings) =>
@@ -26,14 +27,21 @@ export const balanceLeaders = ({ balanceIntervalMs, partitionsInTurn }: Settings
 
 /**
  * Elects any live replica for leaderless partitions of topics with `unclean.leader.election.enable`. The active controller runs
- * it periodically.
+ * it periodically. It also deletes the obsolete rows of `emptyReplicas`.
  */
 export const electUncleanLeaders = ({ uncleanElectionIntervalMs, partitionsInTurn }: Settings) =>
   command(
     { ...cluster, looking },
     {},
     (tx) => {
-      if (tx.partitions.rows.leaderships(-1) === 0) return undefined
+      if (tx.looking.leaderless === beforeAll) {
+        tx.looking.empty = deleteObsolete(tx, tx.looking.empty, partitionsInTurn) ?? beforeAll
+        if (tx.looking.empty !== beforeAll) return again
+      }
+      if (tx.partitions.rows.leaderships(-1) === 0) {
+        tx.looking.leaderless = beforeAll
+        return undefined
+      }
       const slice = tx.partitions.rows.those('leaderless', tx.looking.leaderless, partitionsInTurn)
       elect(tx, slice, ({ election }) => (election === 'unclean' ? election : undefined))
       tx.looking.leaderless = slice.next ?? beforeAll

@@ -1,6 +1,7 @@
 import type { Cluster } from '../../state/cluster.ts'
 import { completeReplicas, isInDoubt, uncleanEpochs } from '../../state/comparison.ts'
 import type { Partition } from '../../state/partition.ts'
+import { emptyAt, emptyOf, hasOwnData, storeEmpty, writeChange } from '../../state/emptiness.ts'
 import { partitionChange, type PartitionRules, type PartitionTarget } from './partition-change.ts'
 
 /**
@@ -14,9 +15,15 @@ export function changePartition(
   target: PartitionTarget,
   rules: PartitionRules,
 ): boolean {
-  const change = partitionChange(before, target, rules)
+  const empty = emptyAt(tx, before, target)
+  const isTracked = empty.length > 0 || emptyOf(tx, before).length > 0
+  const emptyIds = isTracked
+    ? empty.map(({ brokerId }) => brokerId).filter((id) => hasOwnData(tx, id))
+    : undefined
+  const change = partitionChange(before, target, rules, emptyIds)
+  if (change !== undefined) tx.PartitionChange(change)
+  if (isTracked) storeEmpty(tx, [before.topicId, before.partitionId], empty)
   if (change === undefined) return false
-  tx.PartitionChange(change)
   const { leader = -1 } = change
   if (leader === -1 || before.replicas.length === 1) return true
   const key = [before.topicId, before.partitionId] as const
@@ -35,7 +42,7 @@ export function changePartition(
 export function completeReassignment(tx: Cluster, partition: Partition, rules: PartitionRules): void {
   if (!isReassigning(partition) || partition.leader === -1 || partition.leaderRecoveryState !== 0) return
   const change = partitionChange(partition, {}, rules)
-  if ((change?.addingReplicas ?? change?.removingReplicas) !== undefined) tx.PartitionChange(change!)
+  if ((change?.addingReplicas ?? change?.removingReplicas) !== undefined) writeChange(tx, change!)
 }
 
 function isReassigning({ addingReplicas, removingReplicas }: Partition): boolean {

@@ -19,6 +19,8 @@ export interface PartitionTarget {
   readonly election?: Election
   /** A broker that restarted without its data. */
   readonly lostReplica?: number
+  /** A broker that has reported the loss of this replica's data. */
+  readonly damagedReplica?: number
 }
 
 /** What a change depends on beside the partition. */
@@ -46,12 +48,14 @@ export type Change = NewRow<typeof PartitionChange.fields>
  *
  * Any change also completes a reassignment whose new replicas are in the ISR.
  *
+ * @param empty - the replicas that have none of an application's data, or an unknown part of it
  * @returns undefined if nothing changes
  */
 export function partitionChange(
   before: Partition,
   target: PartitionTarget,
   rules: PartitionRules,
+  empty?: readonly number[],
 ): Change | undefined {
   const wanted = target.isr ?? before.isr
   const present = wanted.filter((id) => !isAbsent(before, id, rules))
@@ -65,7 +69,16 @@ export function partitionChange(
     present,
   )
   const eligible = eligibleLeaders(before, assignment, target.lostReplica, rules)
-  const { leader, isUnclean } = elect(before, assignment, eligible, target.election ?? 'online', rules)
+  const { election = 'online' } = target
+  const usual = elect(before, assignment, eligible, election, rules)
+  const { leader, isUnclean } = empty?.includes(usual.leader)
+    ? (insteadOfEmpty(
+        before,
+        assignment.replicas.filter((id) => !empty.includes(id)),
+        election,
+        rules,
+      ) ?? usual)
+    : usual
   const kept = keptIsr(before, assignment, target.lostReplica, rules)
   // A leader elected from outside the ISR becomes its only member.
   const isr = leader !== -1 && (isUnclean || assignment.isr.length === 0) ? [leader] : kept
@@ -157,13 +170,18 @@ function eligibleLeaders(
   return [...known].filter(isEligible).toSorted((a, b) => a - b)
 }
 
+interface Elected {
+  readonly leader: number
+  readonly isUnclean: boolean
+}
+
 function elect(
   before: Partition,
   { isr, replicas }: Assignment,
   eligible: readonly number[],
   election: Election,
   rules: PartitionRules,
-): { readonly leader: number; readonly isUnclean: boolean } {
+): Elected {
   const canLead = (id: number): boolean => rules.canLead(id, before.directories[before.replicas.indexOf(id)])
   const complete = isr.length > 0 ? isr : eligible
   const isFit = (id: number): boolean => complete.includes(id) && canLead(id)
@@ -178,6 +196,19 @@ function elect(
   const isClosest = (id: number): boolean => isInDoubt(before, id) && rules.canLead(id)
   const any = election === 'unclean' ? (complete.find(isClosest) ?? replicas.find(canLead)) : undefined
   return any === undefined ? { leader: -1, isUnclean: false } : { leader: any, isUnclean: true }
+}
+
+/** The replicas that have data would copy an empty leader. @returns undefined if it leads nevertheless */
+function insteadOfEmpty(
+  before: Partition,
+  withData: readonly number[],
+  election: Election,
+  rules: PartitionRules,
+): Elected | undefined {
+  if (!withData.some(rules.isRegistered)) return undefined
+  if (election !== 'unclean' && rules.comparesLogs) return { leader: -1, isUnclean: false }
+  const leader = withData.find((id) => rules.canLead(id, replicaDirectory(before, id)))
+  return leader === undefined ? undefined : { leader, isUnclean: true }
 }
 
 /** The last leader. If a reassignment has removed it, only a sole replica takes its place, because nothing ranks several. */

@@ -4,6 +4,7 @@ import type { ClusterView } from '../../state/cluster.ts'
 import { completeReplicas, doubtedReplicas, isInDoubt, lacksCompleteReplica } from '../../state/comparison.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
+import { emptyOf, hasOwnData } from '../../state/emptiness.ts'
 import { isCompared, type PartitionRules } from './partition-change.ts'
 import { areUnfinished, hasOnlyUnfinishedCopies } from './unfinished-copies.ts'
 import { rulesByTopic } from './rules.ts'
@@ -47,6 +48,7 @@ export function waitingOf(view: ClusterView, partition: Partition): Waiting {
       `, because the registered brokers have only unfinished copies; ${start}, or ${electUncleanly}`,
     )
   }
+  if (partition.replicas.some((id) => hasOwnData(view, id))) return waitingForData(view, partition, rules)
   const compared = comparedReplicas(view, partition)
   if (compared.length > 0) return comparing(view, partition, compared, rules)
   const complete = completeReplicas(partition).filter((id) => isRegistered(id) && !isInDoubt(partition, id))
@@ -71,6 +73,41 @@ export function waitingOf(view: ClusterView, partition: Partition): Waiting {
 const salvage = 'stop it, run quorate salvage and start it'
 const uncleanElection = 'quorate elect-leaders --election-type unclean --topic TOPIC'
 const electUncleanly = `start a broker with a replica and run ${uncleanElection}, which can lose records`
+
+/** Says that the application has suspended a broker's replica, if it has. */
+export function suspensionOf(view: ClusterView, partition: Partition, brokerId: number): string | undefined {
+  const isSuspended =
+    replicaDirectory(partition, brokerId) === OfflineDirectory.suspended ||
+    (isDamaged(partition, brokerId) && hasOwnData(view, brokerId))
+  return isSuspended
+    ? `broker ${brokerId} has suspended its replica: repair it, and have the application resume it`
+    : undefined
+}
+
+/** The same as {@link waitingOf}, for an application's data. */
+function waitingForData(view: ClusterView, partition: Partition, { isRegistered }: PartitionRules): Waiting {
+  const empty = emptyOf(view, partition).map(({ brokerId }) => brokerId)
+  const registered = partition.replicas.filter(isRegistered)
+  const withData = registered.filter((id) => !empty.includes(id))
+  const remedy = (id: number): string | undefined =>
+    isActive(view, id) ? suspensionOf(view, partition, id) : `start broker ${id}`
+  const remedies = (ids: readonly number[]): string => ids.flatMap((id) => remedy(id) ?? []).join(', or ')
+  const listed = completeReplicas(partition)
+  const awaited = (listed.length > 0 ? listed : partition.lastKnownElr).filter(
+    (id) => (withData.length > 0 ? withData : registered).includes(id) && remedy(id) !== undefined,
+  )
+  if (awaited.length === registered.length) return waitFor(awaited, `; ${remedies(awaited)}`)
+  const behind = withData.filter((id) => !awaited.includes(id))
+  const first = behind.every(remedy) ? `${remedies(behind)}, and then ` : ''
+  const otherwise =
+    behind.length === 0
+      ? `run ${uncleanElection}, which elects an empty replica`
+      : `${first}run ${uncleanElection}, which keeps only the data of broker ${behind.join(' or ')}`
+  if (awaited.length > 0) return waitFor(awaited, `; ${remedies(awaited)}; or ${otherwise}`)
+  const lost = empty.length === 0 ? '' : `, and ${named(empty)} may have none of them`
+  const message = `no replica is known to have every acknowledged write${lost}; start the last leader on its original disk, or ${otherwise}`
+  return { brokers: [], message }
+}
 
 function comparing(
   view: ClusterView,

@@ -1,5 +1,6 @@
 import { isActive } from '../../state/activity.ts'
 import type { Cluster } from '../../state/cluster.ts'
+import { markAbsent } from '../../state/emptiness.ts'
 import { type Failure, failure } from '../../failure.ts'
 import type { Partition } from '../../state/partition.ts'
 import { directoryOf } from '../partitions/rules.ts'
@@ -68,6 +69,7 @@ export function addPartitions(tx: Cluster, topicId: string, added: readonly NewP
       lastKnownElr: none,
       leaderRecoveryState: 0,
     })
+    if (isr.length < replicas.length) markAbsent(tx, [topicId, partitionId - 1], replicas)
   }
 }
 

@@ -1,0 +1,21 @@
+import { type Row, table } from '@quorate/store/core'
+import { z } from 'zod'
+
+/**
+ * The replicas on brokers with `isCaughtUp` that have not been in the ISR since they were added or lost their data. KRaft has no
+ * such record.
+ */
+export const emptyReplicas = table(
+  104,
+  {
+    topicId: z.string(),
+    partitionId: z.int(),
+    /** The row holds only at this epoch. A controller of 0.10 changes the partition without it. */
+    partitionEpoch: z.int(),
+    /** `directory` is the missing log directory that has the replica's data, if there is one. */
+    replicas: z.array(z.object({ brokerId: z.int(), directory: z.string().optional() })),
+  },
+  { key: ['topicId', 'partitionId'] },
+)
+
+export type EmptyReplica = Row<typeof emptyReplicas.fields>['replicas'][number]
