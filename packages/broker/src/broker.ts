@@ -1,14 +1,19 @@
 import { childLogger, type Logger, randomId } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
-import type { Change, ChangeReader } from '@quorate/store'
+import type { Change } from '@quorate/store'
 import type { InternalReader } from '@quorate/store/internal'
 import { RpcError } from '@quorate/transport'
+import type { Broker } from './broker-api.ts'
 import type { ControllerChannel } from './controller-channel.ts'
 import { deltaApplierReader } from './delta-applier/store-reader.ts'
-import { BrokerError, type BrokerErrorCode } from './errors.ts'
+import { BrokerError, type BrokerErrorCode, metadataRestored } from './errors.ts'
+import { RepeatedRequest } from './failures/repeated-request.ts'
+import { type SuspendOptions, Suspensions } from './failures/suspensions.ts'
 import { LifecycleDriver, storeFailed } from './lifecycle/lifecycle-driver.ts'
 import type { BrokerStateName } from './lifecycle/lifecycle.ts'
 import { isHeartbeatWanted } from './lifecycle/heartbeat-wanted.ts'
+import { ReaderProgress } from './lifecycle/reader-progress.ts'
+import type { Registration } from './lifecycle/registration.ts'
 import { Gauges } from './observing/gauges.ts'
 import { type BrokerOptions, type ParsedBrokerOptions, parseBrokerOptions } from './options.ts'
 import { ReplicaManager } from './replica-manager.ts'
@@ -18,58 +23,15 @@ import type { FetchSessions } from './replication/fetch-sessions.ts'
 import { ConfirmedIsrs } from './replication/confirmed-isrs.ts'
 import { DirectoryAssignments } from './replication/directory-assignments.ts'
 import { InSyncSets } from './replication/in-sync-sets.ts'
-import type { LocalPartitions } from './delta-applier/local-partitions.ts'
+import {
+  localPartitionIn,
+  type LocalPartitions,
+  type PartitionName,
+} from './delta-applier/local-partitions.ts'
+import { CurrentPartitions } from './replication/current-partitions.ts'
+import { hasSuccessor } from './replication/isr-proposal.ts'
 import { PartitionTable } from './replication/partition-table.ts'
-
-/** A broker: it registers with the controllers, follows the metadata and holds the replicas that are assigned to it. */
-export interface Broker extends AsyncDisposable {
-  readonly id: number
-  /** The life cycle state. `BrokerStateName` lists the transitions. */
-  readonly state: BrokerStateName
-  /** The epoch of its registration; `undefined` while it has none. */
-  readonly brokerEpoch: number | undefined
-  /** The partitions it has a replica of, and its role in each. It stays current while a publisher keeps throwing. */
-  readonly partitions: LocalPartitions
-  /** The records of those partitions; `undefined` without the `replication` option. */
-  readonly replicas: Replicas | undefined
-  /**
-   * Whether it may serve clients: it is unfenced, and the controller has answered a heartbeat within `sessionTimeoutMs`. An
-   * isolated broker therefore stops serving before the controller gives its partitions to others.
-   */
-  readonly serving: boolean
-  /**
-   * A guard for the handlers of client requests.
-   *
-   * @throws RpcError BROKER_NOT_SERVING, which is retriable, unless `serving`
-   */
-  throwIfNotServing(): void
-
-  /** Yields the current state and each change, until the broker stops or the signal aborts. A slow consumer skips states. */
-  states(options?: { readonly signal?: AbortSignal }): AsyncIterable<BrokerStateName>
-
-  /**
-   * Resolves once the broker is unfenced and serving.
-   *
-   * @throws the error of `failed`, BROKER_CLOSED, or the signal's reason
-   */
-  ready(options?: { readonly signal?: AbortSignal }): Promise<void>
-
-  /**
-   * Resolves with the error that stopped the broker, after it has released its resources: BROKER_REGISTRATION_REFUSED,
-   * BROKER_REGISTRATION_TIMEOUT, BROKER_STORE_FAILED, BROKER_STORAGE_FAILED, BROKER_STORAGE_MISMATCH or INVARIANT_BROKEN.
-   * It stays pending after `close`.
-   */
-  readonly failed: Promise<Error>
-
-  /**
-   * Stops the broker, and waits for its publishers, readers and writes. Idempotent.
-   *
-   * By default it first asks the controller to move its leaderships to other brokers. That takes at most
-   * `controlledShutdownTimeoutMs`, or half a second if no controller quorum is running. With `controlled: false` it stops at
-   * once, even during a controlled shutdown, and the controller fences it when its session expires.
-   */
-  close(options?: { readonly controlled?: boolean }): Promise<void>
-}
+import type { LocalShards } from './shards/local-shards.ts'
 
 /**
  * Starts a broker. It registers and catches up in the background; `ready` waits for both.
@@ -82,10 +44,24 @@ export async function openBroker<D extends Controller = Controller>(
   return new ClusterBroker(parseBrokerOptions(options))
 }
 
-class ClusterBroker implements Broker {
+/** What `openShardServer` adds to a broker. */
+interface ShardParts {
+  readonly shards?: LocalShards
+  readonly claim?: Registration['checkOrigin']
+}
+
+/** Connects the life cycle to the readers of the metadata. */
+export class ClusterBroker implements Broker {
   readonly id: number
   readonly #logger: Logger
   readonly #partitions: PartitionTable
+  readonly #current: LocalPartitions
+  readonly #options: ParsedBrokerOptions
+  readonly #progress: ReaderProgress
+  readonly #suspensions: Suspensions | undefined
+  /** Reports suspensions beside the readers, because a publisher may wait for one. */
+  readonly #reports: RepeatedRequest
+  readonly #shards: LocalShards | undefined
   readonly #records: ReplicaManager | undefined
   readonly #confirmed: ConfirmedIsrs | undefined
   readonly #inSyncSets: InSyncSets
@@ -95,17 +71,21 @@ class ClusterBroker implements Broker {
   readonly #closed = Promise.withResolvers<void>()
   /** Starts after the registration, as in Kafka, so that readers do not act on the history that the store replays. */
   #following: ReturnType<ControllerChannel['follow']> | undefined
-  /** The number of metadata records that every reader has received. */
-  #readOffset = 0
+  /** The store's, at the first registration. */
+  #restoredAt: number | undefined
+  #isStopping = false
   #error: Error | undefined
 
-  constructor(options: ParsedBrokerOptions) {
+  constructor(options: ParsedBrokerOptions, { shards, claim }: ShardParts = {}) {
     const { id, store, clock, random, isCaughtUp, minRetryBackoffMs, maxRetryBackoffMs } = options
     const logger = childLogger(options.logger, { broker: id })
     const incarnationId = randomId(random)
     this.id = id
     this.#logger = logger
     this.#gauges = new Gauges(options.metrics, logger)
+    this.#options = options
+    this.#shards = shards
+    this.#progress = this.#readerProgress()
     this.#driver = new LifecycleDriver({
       registration: {
         brokerId: id,
@@ -115,6 +95,11 @@ class ClusterBroker implements Broker {
         rack: options.rack ?? null,
         logDirs: options.logDirs,
         confirmsIsr: isCaughtUp !== undefined,
+        checkOrigin: (origin) => {
+          if (this.#following === undefined) this.#restoredAt = origin.restoredAt
+          if (this.#hasLostOrigin) throw metadataRestored(origin.restoredAt)
+          return claim?.(origin)
+        },
         storage: options.replication && {
           claim: (claim) => this.#records!.claimStorage(claim),
           hasKeptLogs: () => this.#records!.replicas.keptLogs.list().length > 0,
@@ -125,8 +110,9 @@ class ClusterBroker implements Broker {
       clock,
       random,
       logger,
-      readOffset: () => this.#readOffset,
-      caughtUp: (offset) => this.#following!.reached(offset),
+      readOffset: () => this.#progress.offset,
+      caughtUp: (offset) => this.#progress.caughtUp(offset, this.state),
+      wantsFence: (sessionTimeoutMs) => this.#progress.wantsFence(sessionTimeoutMs),
       onRegistered: () => (this.#following = store.follow(readers, { readLog: false })),
       onChange: () => this.#servingChanged(),
       onStop: (error) => void this.#shutDown(error),
@@ -138,6 +124,10 @@ class ClusterBroker implements Broker {
       onIsrResized: (change) =>
         this.#gauges.increment(change > 0 ? 'broker_isr_expands' : 'broker_isr_shrinks'),
     })
+    const newest = (): typeof store.image | undefined =>
+      this.#isStopping || this.#hasLostOrigin ? undefined : store.image
+    this.#current =
+      options.publishers.length > 0 ? new CurrentPartitions(id, this.#partitions, newest) : this.#partitions
     this.#records = this.#replicaManager(options, () => directories.send())
     const retryBackoff = { minMs: minRetryBackoffMs, maxMs: maxRetryBackoffMs }
     const isrOptions = { brokerId: id, clock, random, logger, retryBackoff }
@@ -151,36 +141,28 @@ class ClusterBroker implements Broker {
       partitions: this.#partitions,
       store,
     })
+    const table = this.#partitions
+    const reported = {
+      get: (topicId: string, partitionId: number) => localPartitionIn(store.image, id, topicId, partitionId),
+      misplaced: { [Symbol.iterator]: () => table.misplaced[Symbol.iterator]() },
+    }
+    this.#suspensions =
+      isCaughtUp &&
+      new Suspensions({
+        brokerId: id,
+        partitions: reported,
+        onChange: (partition) => this.#suspensionChanged(partition),
+      })
     const directories: DirectoryAssignments = new DirectoryAssignments({
-      offline: this.#records?.failures,
+      offline: this.#records?.failures ?? this.#suspensions,
       brokerId: id,
       incarnationId,
       logDirs: options.logDirs,
-      partitions: this.#partitions,
+      partitions: isCaughtUp ? reported : table,
       store,
     })
-    const last: ChangeReader<Controller> = {
-      name: 'broker life cycle',
-      read: (change) => this.#wasRead(change),
-    }
-    const publishers = [
-      this.#partitions,
-      ...(this.#records ? [this.#records.publisher] : []),
-      ...options.publishers,
-      ...(this.#confirmed ? [this.#confirmed] : []),
-    ]
-    const applier = deltaApplierReader({ brokerId: id, clock, publishers })
-    // A reader that calls the controller comes late, so that the others do not wait for it.
-    const readers: readonly InternalReader<Controller>[] = [
-      // The first image opens every log, and the broker is not ready until then.
-      { ...applier, startsSlowly: true },
-      // Servers check their roles against the partition table, which must not wait for their failing publishers.
-      ...(options.publishers.length > 0 ? [applier.duringBackoff] : []),
-      ...(this.#records?.readers ?? [this.#confirmed ?? this.#inSyncSets]),
-      ...options.readers,
-      directories,
-      last,
-    ]
+    this.#reports = new RepeatedRequest(() => directories.read(store), { clock, logger })
+    const readers = this.#readers(directories)
     // Validates the readers now, although they start later.
     void store.follow(readers, { signal: AbortSignal.abort() }).close()
     void store.failed.then((cause) => this.#driver.stop(storeFailed(cause)))
@@ -198,7 +180,7 @@ class ClusterBroker implements Broker {
   }
 
   get partitions(): LocalPartitions {
-    return this.#partitions
+    return this.#current
   }
 
   get replicas(): Replicas | undefined {
@@ -214,7 +196,7 @@ class ClusterBroker implements Broker {
   }
 
   get serving(): boolean {
-    return this.#driver.isServing
+    return this.#driver.isServing && !this.#hasLostOrigin
   }
 
   throwIfNotServing(): void {
@@ -223,6 +205,20 @@ class ClusterBroker implements Broker {
     const code: BrokerErrorCode = 'BROKER_NOT_SERVING'
     const message = `broker ${id} is ${state} and cannot serve clients; use another broker`
     throw new RpcError(code, message, { brokerId: id, state }, { retriable: true })
+  }
+
+  suspend(partition: PartitionName, options: SuspendOptions = {}): Promise<void> {
+    if (this.#suspensions === undefined)
+      throw new TypeError('suspend: the broker needs the option isCaughtUp')
+    return this.#suspensions.suspend(partition, options)
+  }
+
+  resume(partition: PartitionName): void {
+    this.#suspensions?.resume(partition)
+  }
+
+  isSuspended(partition: PartitionName): boolean {
+    return this.#suspensions?.has(partition) === true
   }
 
   states({ signal }: { readonly signal?: AbortSignal } = {}): AsyncIterable<BrokerStateName> {
@@ -245,6 +241,70 @@ class ClusterBroker implements Broker {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  get #isRestored(): boolean {
+    return this.#restoredAt !== undefined && (this.#options.store.restoredAt ?? 0) !== this.#restoredAt
+  }
+
+  /** The difference from the lost metadata would have the publishers delete shards that exist nowhere else. */
+  get #hasLostOrigin(): boolean {
+    return this.#options.isCaughtUp !== undefined && this.#isRestored
+  }
+
+  /** A reader that calls the controller comes late, so that the others do not wait for it. */
+  #readers(directories: DirectoryAssignments): InternalReader<Controller>[] {
+    const { id: brokerId, clock, publishers: own, readers, isCaughtUp } = this.#options
+    const publishers = [
+      this.#partitions,
+      this.#records?.publisher,
+      ...own,
+      this.#suspensions,
+      this.#confirmed,
+    ].filter((one) => one !== undefined)
+    const applier = deltaApplierReader({ brokerId, clock, publishers })
+    const all: (InternalReader<Controller> | undefined)[] = [
+      isCaughtUp && { name: 'origin of the metadata', read: () => this.#beforePublishers() },
+      this.#shards && {
+        ...deltaApplierReader({ brokerId, clock, publishers: [this.#shards] }),
+        name: this.#shards.name,
+      },
+      // The first image opens every log, and the broker is not ready until then.
+      { ...applier, startsSlowly: true },
+      // The later readers use the partition table, which must not wait for failing publishers.
+      own.length > 0 ? applier.duringBackoff : undefined,
+      ...(this.#records?.readers ?? [this.#confirmed ?? this.#inSyncSets]),
+      ...readers,
+      directories,
+      { name: 'broker life cycle', read: (change) => this.#wasRead(change) },
+    ]
+    return all.filter((reader) => reader !== undefined)
+  }
+
+  #readerProgress(): ReaderProgress {
+    const { id, store, clock, replication, readers } = this.#options
+    return new ReaderProgress({
+      reached: (offset) => this.#following!.reached(offset),
+      toleratesFailures: () => replication === undefined && readers.length === 0 && !this.#isRestored,
+      blocksPartitions: (isFailing) => {
+        if (store.image.partitions.rows.leaderships(id) === 0) return false
+        // All brokers of a large cluster are slow to open their logs, and would pass the leaderships around.
+        const mayHang = replication === undefined || this.#options.publishers.length > 0
+        return isFailing || (mayHang && hasSuccessor(store.image, id))
+      },
+      clock,
+      logger: this.#logger,
+    })
+  }
+
+  #beforePublishers(): void {
+    if (this.#hasLostOrigin) this.#driver.stop(metadataRestored(this.#options.store.restoredAt ?? 0))
+    else if (this.#suspensions!.size > 0) this.#reports.wake()
+  }
+
+  #suspensionChanged(partition: PartitionName): void {
+    this.#shards?.suspensionChanged(partition)
+    this.#reports.wake()
   }
 
   #replicaManager(
@@ -279,11 +339,12 @@ class ClusterBroker implements Broker {
   #servingChanged(): void {
     this.#gauges.set('broker_serving', Number(this.serving))
     this.#records?.servingChanged()
+    this.#shards?.servingChanged()
   }
 
   /** Every reader has received `change`. */
   #wasRead(change: Change<Controller>): void {
-    this.#readOffset = change.offset
+    this.#progress.advance(change.offset)
     this.#gauges.set('broker_metadata_offset', change.offset)
     this.#gauges.set('broker_led_partitions', this.#partitions.led)
     this.#gauges.set('broker_followed_partitions', this.#partitions.size - this.#partitions.led)
@@ -295,7 +356,10 @@ class ClusterBroker implements Broker {
   async #shutDown(reason: Error | undefined): Promise<void> {
     this.#error = reason
     if (reason !== undefined) this.#logger.error({ err: reason }, 'broker stopped after an error')
-    await Promise.all([this.#following?.close(), this.#inSyncSets.close()])
+    this.#isStopping = true
+    this.#reports.close()
+    this.#suspensions?.close()
+    await Promise.all([this.#following?.close(), this.#inSyncSets.close(), this.#shards?.close()])
     this.#confirmed?.close()
     await this.#records?.close()
     this.#driver.stopped()

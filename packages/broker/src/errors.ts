@@ -10,10 +10,18 @@ export type BrokerErrorCode =
   | 'BROKER_DELTA_GAP'
   | 'BROKER_FETCH_REJECTED'
   | 'BROKER_LOG_NOT_KEPT'
+  | 'BROKER_METADATA_RESTORED'
+  | 'BROKER_NOT_ENOUGH_REPLICAS'
+  | 'BROKER_NOT_FOLLOWER'
+  | 'BROKER_NOT_LEADER'
   | 'BROKER_NOT_SERVING'
+  | 'BROKER_OUTCOME_UNKNOWN'
   | 'BROKER_PUBLISH_FAILED'
   | 'BROKER_REGISTRATION_REFUSED'
   | 'BROKER_REGISTRATION_TIMEOUT'
+  | 'BROKER_REPLICA_RESUMED'
+  | 'BROKER_SESSION_MISMATCH'
+  | 'BROKER_SHARD_BUSY'
   | 'BROKER_STORAGE_FAILED'
   | 'BROKER_STORAGE_MISMATCH'
   | 'BROKER_STORE_FAILED'
@@ -42,6 +50,12 @@ export function storageFailed(log: string, cause: unknown): BrokerError {
   const reason = errorMessage(cause)
   const message = `partition storage failed for ${log}: ${reason.replace(`; ${remedy}`, '')}; ${remedy}, then restart the broker`
   return new BrokerError('BROKER_STORAGE_FAILED', message, { log }, { cause })
+}
+
+/** The error that stops a broker with `isCaughtUp` after a restore. */
+export function metadataRestored(restoredAt: number): BrokerError {
+  const message = `the metadata was restored at offset ${restoredAt}, and may not know where the shards are; reconcile them, and open the broker again`
+  return new BrokerError('BROKER_METADATA_RESTORED', message, { restoredAt })
 }
 
 const permissions =

@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 export { openBroker } from './broker.ts'
-export type { Broker } from './broker.ts'
+export type { Broker } from './broker-api.ts'
 export type { ControllerChannel } from './controller-channel.ts'
 export { createDeltaApplier } from './delta-applier/delta-applier.ts'
 export type { DeltaApplier, DeltaApplierOptions } from './delta-applier/delta-applier.ts'
@@ -62,6 +62,11 @@ export type {
 } from './replicas/replicas.ts'
 export { replicationHandlers, replicationNeeds } from './replication/handlers.ts'
 export type { PeerAddress, PeerClient } from './replication/peer-clients.ts'
+export { openShardServer } from './shard-server.ts'
+export type { ShardServer, ShardServerOptions } from './shard-server.ts'
+export type { DiskLabel } from './shards/disk-label.ts'
+export type { ShardFollower } from './shards/follower-link.ts'
+export type { ShardWrite } from './shards/shard-leader.ts'
 export { openPartitionStorage } from './storage/disk-storage.ts'
 export type { PartitionStorageOptions } from './storage/disk-storage.ts'
 export type { OffsetRange } from './storage/gaps.ts'

@@ -68,7 +68,8 @@ export interface BrokerOptions<
   readonly replication?: ReplicationOptions
   /**
    * For an application that replicates its own data: whether a follower has every acknowledged write. The leader asks before it
-   * proposes a replica for the ISR, and again after a backoff. It cannot be combined with `replication`.
+   * proposes a replica for the ISR, and again after a backoff. It cannot be combined with `replication`. `openShardServer` answers
+   * it for you.
    *
    * From a `true` on, the controller may elect the replica, so the application must wait for its acknowledgements. It may stop when
    * an image with a higher partition epoch has the replica neither in `isr` nor in `eligibleLeaderReplicas`. A higher epoch follows
@@ -89,7 +90,7 @@ export interface BrokerOptions<
   readonly readers?: readonly ChangeReader<D>[]
   /** Milliseconds between heartbeats. @default 2_000, or a quarter of the session if that is less */
   readonly heartbeatIntervalMs?: number
-  /** Milliseconds without a heartbeat response after which the broker fences itself. Must equal the controllers'. @default 9_000 */
+  /** Milliseconds without a heartbeat response after which the broker fences itself. If the active controller's is lower, the broker uses that, and warns. @default 9_000 */
   readonly sessionTimeoutMs?: number
   /** The first backoff after a failed request, in milliseconds. It doubles with each further failure. @default 100 */
   readonly minRetryBackoffMs?: number
@@ -101,7 +102,7 @@ export interface BrokerOptions<
   readonly controlledShutdownTimeoutMs?: number
   /** Receives the gauges that `brokerMetrics` lists. @default none */
   readonly metrics?: BrokerMetrics
-  /** A pino logger, or one with the same methods. @default only BROKER_CATCH_UP_FAILED is reported, as a process warning */
+  /** A pino logger, or one with the same methods. @default only BROKER_CATCH_UP_FAILED, BROKER_NOT_SERVING and BROKER_SESSION_MISMATCH are reported, as process warnings */
   readonly logger?: Logger
   /** @default systemClock */
   readonly clock?: Clock
@@ -167,9 +168,14 @@ export interface ParsedBrokerOptions
   readonly replication?: ParsedReplicationOptions
 }
 
+const alwaysReported = ['BROKER_CATCH_UP_FAILED', 'BROKER_NOT_SERVING', 'BROKER_SESSION_MISMATCH']
+
 /** @throws TypeError that names every invalid field */
-export function parseBrokerOptions(options: Pick<BrokerOptions, 'logger'>): ParsedBrokerOptions {
-  const parsed = checkedOptions('openBroker', optionsCheck, options)
+export function parseBrokerOptions(
+  options: Pick<BrokerOptions, 'logger'>,
+  call: string = 'openBroker',
+): ParsedBrokerOptions {
+  const parsed = checkedOptions(call, optionsCheck, options)
   const heartbeatIntervalMs = parsed.heartbeatIntervalMs ?? Math.min(2_000, parsed.sessionTimeoutMs / 4)
   const listenerName = parsed.replication?.listenerName
   if (listenerName !== undefined && !parsed.endPoints.some(({ name }) => name === listenerName))
@@ -181,8 +187,7 @@ export function parseBrokerOptions(options: Pick<BrokerOptions, 'logger'>): Pars
       'openBroker: invalid options: isCaughtUp cannot be combined with replication, with which the broker itself decides the ISR',
     )
   checkDefinition(parsed.store)
-  const warns = options.logger === undefined && parsed.isCaughtUp !== undefined
-  const logger = warns ? warningLogger(['BROKER_CATCH_UP_FAILED']) : parsed.logger
+  const logger = options.logger === undefined ? warningLogger(alwaysReported) : parsed.logger
   return { ...parsed, heartbeatIntervalMs, logger }
 }
 

@@ -52,6 +52,33 @@ export function localPartition(
   }
 }
 
+/** A partition of an image, if `brokerId` has a replica of it. */
+export function localPartitionIn(
+  image: Image<Controller> | undefined,
+  brokerId: number,
+  topicId: string,
+  partitionId: number,
+): LocalPartition | undefined {
+  const partition = image?.partitions.get([topicId, partitionId])
+  return image !== undefined && isReplica(brokerId, partition)
+    ? localPartition(brokerId, partition, image)
+    : undefined
+}
+
+/** All of them. It scans the image. */
+export function* localPartitionsIn(
+  image: Image<Controller> | undefined,
+  brokerId: number,
+): Generator<LocalPartition, void, undefined> {
+  if (image === undefined) return
+  for (let after: Parameters<typeof image.partitions.rows.on>[1]; ;) {
+    const { partitions, next } = image.partitions.rows.on(brokerId, after)
+    for (const partition of partitions) yield localPartition(brokerId, partition, image)
+    if (next === undefined) return
+    after = next
+  }
+}
+
 /** The log directory of a broker's replica; `undefined` if none is known. */
 export function directoryOf(
   { replicas, directories }: Pick<Partition, 'directories' | 'replicas'>,

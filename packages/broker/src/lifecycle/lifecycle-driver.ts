@@ -2,7 +2,7 @@ import { backoffMs, errorCode, NewestValue, sleep } from '@quorate/base'
 import type { Cancel, Clock, Logger, Offset, Random } from '@quorate/base'
 import { Refusal } from '@quorate/store'
 import type { ControllerChannel } from '../controller-channel.ts'
-import { BrokerError, errorMessage } from '../errors.ts'
+import { BrokerError, type BrokerErrorCode, errorMessage } from '../errors.ts'
 import { initialLifecycleState, step } from './lifecycle.ts'
 import type {
   BrokerStateName,
@@ -37,6 +37,8 @@ export interface LifecycleDriverOptions {
   readonly readOffset: () => Offset
   /** Resolves when every reader has processed the first `offset` records. Rejects if the readers are stopped first. */
   readonly caughtUp: (offset: Offset) => Promise<void>
+  /** Whether the broker must give up its leaderships, because it does not catch up. */
+  readonly wantsFence?: (sessionTimeoutMs: number) => boolean
   /** Called once, after the first registration. The store then has every earlier record. */
   readonly onRegistered: () => void
   /** Called when `serving` may have changed. */
@@ -63,11 +65,14 @@ export class LifecycleDriver {
   #cancelSession: Cancel = () => undefined
   /** When the last answered heartbeat was sent. */
   #answeredMs = -Infinity
+  /** The lower of its own and the active controller's. */
+  #sessionTimeoutMs: number
   #wasRegistered = false
   #lastFailure: unknown
 
   constructor(options: LifecycleDriverOptions) {
     this.#options = options
+    this.#sessionTimeoutMs = options.timing.sessionTimeoutMs
   }
 
   /** The current state. */
@@ -117,7 +122,7 @@ export class LifecycleDriver {
   }
 
   get #hasSession(): boolean {
-    return this.#options.clock.now() < this.#answeredMs + this.#options.timing.sessionTimeoutMs
+    return this.#options.clock.now() < this.#answeredMs + this.#sessionTimeoutMs
   }
 
   #feed(event: LifecycleEvent): void {
@@ -198,7 +203,7 @@ export class LifecycleDriver {
   }
 
   async #heartbeat({ brokerEpoch, wantShutDown }: HeartbeatEffect): Promise<LifecycleEvent> {
-    const { registration, store, clock, readOffset } = this.#options
+    const { registration, store, clock, readOffset, wantsFence } = this.#options
     const sentMs = clock.now()
     try {
       const answer = await store.attempt.heartbeat({
@@ -207,13 +212,14 @@ export class LifecycleDriver {
         // Reporting the registration's offset unfences the broker, so it waits for the readers. `wantFence` would fence a lone broker.
         currentMetadataOffset: this.#state.name === 'starting' ? -1 : readOffset() - 1,
         wantShutDown,
+        ...(wantsFence?.(this.#sessionTimeoutMs) === true && { wantFence: true }),
       })
       if (answer instanceof Refusal) {
         this.#failed('heartbeat', answer)
         return { type: 'registration-unknown' }
       }
       this.#lastFailure = undefined
-      this.#renewSession(sentMs)
+      this.#renewSession(sentMs, this.#lowerTimeout(answer.sessionTimeoutMs))
       const { isFenced, shouldShutDown } = answer
       return { type: 'heartbeat-answered', isFenced, shouldShutDown, metadataOffset: store.offset }
     } catch (error) {
@@ -230,24 +236,44 @@ export class LifecycleDriver {
     }
   }
 
+  /** A controller of 0.10 does not name its timeout. The two may differ during a rollout, so the broker only warns. */
+  #lowerTimeout(controllerMs: number | undefined): number {
+    const {
+      timing: { sessionTimeoutMs },
+      logger,
+    } = this.#options
+    if (controllerMs === undefined || !(controllerMs > 0)) return this.#sessionTimeoutMs
+    if (controllerMs >= sessionTimeoutMs) return sessionTimeoutMs
+    const code: BrokerErrorCode = 'BROKER_SESSION_MISMATCH'
+    const message = `the broker's session timeout of ${sessionTimeoutMs} ms exceeds the controller's, so it uses ${controllerMs} ms; give both the same`
+    if (controllerMs !== this.#sessionTimeoutMs)
+      logger.warn({ code, sessionTimeoutMs, controllerMs }, message)
+    return controllerMs
+  }
+
+  get #heartbeatIntervalMs(): number {
+    const { heartbeatIntervalMs } = this.#options.timing
+    return heartbeatIntervalMs > this.#sessionTimeoutMs / 2 ? this.#sessionTimeoutMs / 4 : heartbeatIntervalMs
+  }
+
   /** The session runs from when the heartbeat was sent, so it ends here before it ends on the controller. */
-  #renewSession(sentMs: number): void {
-    const { clock, timing } = this.#options
+  #renewSession(sentMs: number, timeoutMs: number = this.#sessionTimeoutMs): void {
+    const { clock } = this.#options
     const wasServing = this.isServing
     this.#answeredMs = sentMs
+    this.#sessionTimeoutMs = timeoutMs
     // The session can lapse and be renewed before its timer fires.
     if (this.isServing !== wasServing) this.#options.onChange()
     this.#cancelSession()
-    const leftMs = sentMs + timing.sessionTimeoutMs - clock.now()
+    const leftMs = sentMs + timeoutMs - clock.now()
     this.#cancelSession = clock.setTimer(Math.max(0, leftMs), () => this.#expireSession())
   }
 
   #expireSession(): void {
     // Timers may fire a little early.
     if (this.#hasSession) return this.#renewSession(this.#answeredMs)
-    const { sessionTimeoutMs } = this.#options.timing
     this.#options.logger.warn(
-      { sessionTimeoutMs, state: this.#state.name },
+      { sessionTimeoutMs: this.#sessionTimeoutMs, state: this.#state.name },
       'session expired without a heartbeat response; the broker is fenced until a controller responds',
     )
     this.#feed({ type: 'session-expired' })
@@ -271,9 +297,9 @@ export class LifecycleDriver {
     switch (wait.for) {
       case 'next-heartbeat':
         // Measured from the last send, so that a slow response does not shorten the session.
-        return Math.max(0, this.#answeredMs + timing.heartbeatIntervalMs - clock.now())
+        return Math.max(0, this.#answeredMs + this.#heartbeatIntervalMs - clock.now())
       case 'leaders-to-move':
-        return Math.min(firstShutdownRetryMs * 2 ** (wait.refusals - 1), timing.heartbeatIntervalMs)
+        return Math.min(firstShutdownRetryMs * 2 ** (wait.refusals - 1), this.#heartbeatIntervalMs)
       case 'retry':
         return backoffMs(wait.failures - 1, random, {
           minMs: timing.minRetryBackoffMs,

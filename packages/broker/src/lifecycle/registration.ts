@@ -27,6 +27,11 @@ export interface Registration {
   readonly storage?: ClaimedStorage | undefined
   /** Whether the broker has `isCaughtUp`. */
   readonly confirmsIsr?: boolean
+  /** Throws a BrokerError if the application's data belongs to other metadata. */
+  readonly checkOrigin?: (origin: {
+    readonly clusterId: string
+    readonly restoredAt: number
+  }) => Promise<void> | undefined
 }
 
 interface ClaimedStorage {
@@ -52,7 +57,7 @@ const permanentRefusals: ReadonlySet<string | undefined> = new Set([
  */
 export async function register(
   store: Pick<ControllerChannel, 'barrier' | 'execute' | 'changes' | 'image' | 'restoredAt'>,
-  { storage, confirmsIsr, ...registration }: Registration,
+  { storage, confirmsIsr, checkOrigin, ...registration }: Registration,
   { isFirst, signal }: { readonly isFirst: boolean; readonly signal: AbortSignal },
 ): Promise<{ readonly brokerEpoch: number }> {
   const known = await knownCluster(store, signal)
@@ -72,6 +77,7 @@ export async function register(
     isRestored,
   }
   signal.throwIfAborted()
+  if (checkOrigin !== undefined && clusterId === known) await checkOrigin({ clusterId, restoredAt })
   const isIntact = (await storage?.claim(claim)) ?? true
   // The registration ends the evidence of the restore. Kept logs may hold producer ids that the metadata has forgotten.
   if (storage !== undefined && clusterId === known && (isRestored || storage.hasKeptLogs()))

@@ -2,7 +2,13 @@ import { limitRepeats, type Logger } from '@quorate/base'
 import type { Controller, ControllerImage } from '@quorate/controller'
 import type { Change, ChangeReader } from '@quorate/store'
 import { inTurns } from '../delta-applier/in-turns.ts'
-import { type Partition, partitionKey, type PartitionName } from '../delta-applier/local-partitions.ts'
+import {
+  directoryOf,
+  isOffline,
+  type Partition,
+  partitionKey,
+  type PartitionName,
+} from '../delta-applier/local-partitions.ts'
 import type { DeltaPublisher, LocalChanges } from '../delta-applier/publisher.ts'
 import type { BrokerErrorCode } from '../errors.ts'
 import type { IsrProposer } from './in-sync-sets.ts'
@@ -122,7 +128,8 @@ export class ConfirmedIsrs implements ChangeReader<Controller>, DeltaPublisher, 
   /** Keeps one check for the current registration of an active follower. */
   #check(image: ControllerImage, round: Round, brokerId: number): void {
     const { checks, partition } = round
-    const brokerEpoch = isActive(image, brokerId) ? image.brokers.get(brokerId)?.brokerEpoch : undefined
+    const isOnline = isActive(image, brokerId) && !isOffline(directoryOf(partition, brokerId))
+    const brokerEpoch = isOnline ? image.brokers.get(brokerId)?.brokerEpoch : undefined
     if (checks.get(brokerId)?.candidate.brokerEpoch === brokerEpoch) return
     checks.get(brokerId)?.cancel()
     checks.delete(brokerId)

@@ -48,7 +48,7 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
     this.#options = options
   }
 
-  read({ image }: Change<Controller>): Promise<void> {
+  read({ image }: Pick<Change<Controller>, 'image'>): Promise<void> {
     const { brokerId, incarnationId } = this.#options
     const own = image.brokers.get(brokerId)
     this.#brokerEpoch = own?.incarnationId === incarnationId ? own.brokerEpoch : undefined

@@ -1,6 +1,6 @@
 import type { Controller } from '@quorate/controller'
 import type { Image } from '@quorate/store'
-import type { Partition } from '../delta-applier/local-partitions.ts'
+import { localPartitionsIn, type Partition } from '../delta-applier/local-partitions.ts'
 
 /** An ISR that a leader proposes, and the epochs that the proposal is based on. */
 export interface IsrProposal {
@@ -47,4 +47,12 @@ export function isrProposal(
 export function isAway(image: Image<Controller>, brokerId: number): boolean {
   if (isActive(image, brokerId)) return false
   return image.brokers.get(brokerId)?.fenced !== false || image.sweeps.get(brokerId) === undefined
+}
+
+/** Whether another broker could take over a partition that `brokerId` leads. */
+export function hasSuccessor(image: Image<Controller>, brokerId: number): boolean {
+  const canLead = (id: number): boolean => id !== brokerId && isActive(image, id)
+  for (const { role, isr, eligibleLeaderReplicas } of localPartitionsIn(image, brokerId))
+    if (role === 'leader' && [...isr, ...eligibleLeaderReplicas].some(canLead)) return true
+  return false
 }

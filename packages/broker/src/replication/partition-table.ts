@@ -4,10 +4,10 @@ import { addedReplicas } from '@quorate/controller/internal'
 import type { Image } from '@quorate/store'
 import { inTurns, replicasOf, type Turns } from '../delta-applier/in-turns.ts'
 import {
-  isReplica,
   type LocalPartition,
-  localPartition,
+  localPartitionIn,
   type LocalPartitions,
+  localPartitionsIn,
   partitionKey,
   type Partition,
   type PartitionName,
@@ -47,6 +47,10 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
     this.#options = options
   }
 
+  get image(): Image<Controller> | undefined {
+    return this.#image
+  }
+
   get size(): number {
     return this.#size
   }
@@ -83,33 +87,21 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
   }
 
   get(topicId: string, partitionId: number): LocalPartition | undefined {
-    const { brokerId } = this.#options
-    const partition = this.#image?.partitions.get([topicId, partitionId])
-    return this.#image !== undefined && isReplica(brokerId, partition)
-      ? localPartition(brokerId, partition, this.#image)
-      : undefined
+    return localPartitionIn(this.#image, this.#options.brokerId, topicId, partitionId)
   }
 
-  *[Symbol.iterator](): Generator<LocalPartition, void, undefined> {
-    const { brokerId } = this.#options
-    const image = this.#image
-    if (image === undefined) return
-    for (let after: Parameters<typeof image.partitions.rows.on>[1]; ;) {
-      const { partitions, next } = image.partitions.rows.on(brokerId, after)
-      for (const partition of partitions) yield localPartition(brokerId, partition, image)
-      if (next === undefined) return
-      after = next
-    }
+  [Symbol.iterator](): Generator<LocalPartition, void, undefined> {
+    return localPartitionsIn(this.#image, this.#options.brokerId)
   }
 
   async publish(changes: LocalChanges, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     const turns = { clock: this.#options.clock, signal }
-    if (changes.reset) await this.#begin(changes.image, turns)
-    else await this.#follow(changes, turns)
+    this.#size = await (changes.reset ? this.#begin(changes.image, turns) : this.#follow(changes, turns))
     this.#image = changes.image
   }
 
-  async #begin(image: Image<Controller>, turns: Turns): Promise<void> {
+  /** Both return the new size. */
+  async #begin(image: Image<Controller>, turns: Turns): Promise<number> {
     for (const known of [this.#incomplete, this.#changed, this.#degraded, this.#misplaced]) known.clear()
     let size = 0
     for await (const replicas of replicasOf(this.#options.brokerId, image, turns)) {
@@ -117,13 +109,13 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
       for (const { isLeader, isComplete, directory, ...partition } of replicas)
         this.#note(image, partition, { mayPropose: isLeader && !isComplete, directory })
     }
-    this.#size = size
+    return size
   }
 
   async #follow(
     { image, deletes, leaders, followers, isrChanges }: LocalChanges,
     turns: Turns,
-  ): Promise<void> {
+  ): Promise<number> {
     let added = -deletes.length
     await inTurns(
       deletes,
@@ -139,7 +131,7 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
       this.#note(image, partition, { mayPropose: role === 'leader' && !isComplete, directory })
     }
     for (const partitions of [leaders, followers, isrChanges]) await inTurns(partitions, follow, turns)
-    this.#size += added
+    return this.#size + added
   }
 
   #reportIsr({ topicId, partitionId, isr }: AssignedPartition): void {

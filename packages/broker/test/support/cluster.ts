@@ -31,12 +31,23 @@ export interface ClusterOptions {
   readonly controllers?: number
   readonly brokers: number
   readonly sessionTimeoutMs?: number
+  readonly seed?: number
 }
 
 /** How a broker is started. */
 export type StartOptions = Partial<
-  Pick<BrokerOptions, 'logDirs' | 'readers' | 'metrics' | 'logger' | 'replication'>
->
+  Pick<
+    BrokerOptions,
+    | 'logDirs'
+    | 'readers'
+    | 'metrics'
+    | 'logger'
+    | 'replication'
+    | 'publishers'
+    | 'isCaughtUp'
+    | 'sessionTimeoutMs'
+  >
+> & { readonly open?: (options: BrokerOptions) => Promise<Broker> }
 
 /**
  * Controllers 1, 2 and so on, and brokers 11, 12 and so on: the real parts, with memory for a network and for disks, under virtual
@@ -44,8 +55,8 @@ export type StartOptions = Partial<
  */
 export class TestCluster {
   readonly clock: ManualClock = manualClock()
-  readonly random: SeededRandom = seededRandom(7)
-  readonly network: MemoryNetwork = memoryNetwork({ clock: this.clock, random: this.random, latencyMs: 1 })
+  readonly random: SeededRandom
+  readonly network: MemoryNetwork
   readonly processes = new Map<number, Process>()
   readonly #peers: Readonly<Record<number, string>>
   readonly #definition: Controller
@@ -54,7 +65,9 @@ export class TestCluster {
   readonly #stalls = new Map<number, Promise<void>>()
   readonly #orderings = new Map<number, RaftOrdering>()
 
-  constructor({ controllers = 3, sessionTimeoutMs = 9_000 }: ClusterOptions) {
+  constructor({ controllers = 3, sessionTimeoutMs = 9_000, seed = 7 }: ClusterOptions) {
+    this.random = seededRandom(seed)
+    this.network = memoryNetwork({ clock: this.clock, random: this.random, latencyMs: 1 })
     const ids = Array.from({ length: controllers }, (_, index) => index + 1)
     this.#peers = Object.fromEntries(ids.map((id) => [id, `controller-${id}:9093`]))
     this.#definition = defineController({ sessionTimeoutMs })
@@ -103,7 +116,12 @@ export class TestCluster {
     const isController = id in this.#peers
     const host = `${isController ? 'controller' : 'broker'}-${id}`
     const store = await this.#openStore(id, host)
-    const broker = isController ? undefined : await this.#openBroker(id, store, options)
+    const broker = isController
+      ? undefined
+      : await this.#openBroker(id, store, options).catch(async (error: unknown) => {
+          await this.clock.settle(store.close())
+          throw error
+        })
     const close = async (): Promise<void> => {
       await broker?.close()
       this.processes.delete(id)
@@ -211,8 +229,12 @@ export class TestCluster {
     return store
   }
 
-  #openBroker(id: number, store: Store<Controller>, options: StartOptions): Promise<Broker> {
-    return openBroker({
+  #openBroker(
+    id: number,
+    store: Store<Controller>,
+    { open = openBroker, ...options }: StartOptions,
+  ): Promise<Broker> {
+    return open({
       store,
       id,
       endPoints: [{ name: 'PLAINTEXT', host: `broker-${id}`, port: 9092 }],

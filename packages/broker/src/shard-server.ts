@@ -1,0 +1,167 @@
+import {
+  callable,
+  checkedOptions,
+  childLogger,
+  fields,
+  integer,
+  matching,
+  number,
+  raceSignal,
+  text,
+  withDefault,
+  withMethods,
+} from '@quorate/base'
+import type { Controller } from '@quorate/controller'
+import type { Broker } from './broker-api.ts'
+import { ClusterBroker } from './broker.ts'
+import type { ControllerChannel } from './controller-channel.ts'
+import type { LocalPartition, PartitionName } from './delta-applier/local-partitions.ts'
+import { BrokerError } from './errors.ts'
+import { type BrokerOptions, parseBrokerOptions } from './options.ts'
+import { type LabelStorage, readDisk } from './shards/disk-label.ts'
+import type { CopyShard, ShardFollower } from './shards/follower-link.ts'
+import { LocalShards } from './shards/local-shards.ts'
+import type { ShardLeader, ShardWrite } from './shards/shard-leader.ts'
+
+/** Options of {@link openShardServer}: those of `openBroker`, except the three that it replaces. */
+export interface ShardServerOptions<D extends Controller = Controller> extends Omit<
+  BrokerOptions<ControllerChannel<D>, NoInfer<D>>,
+  'isCaughtUp' | 'logDirs' | 'replication'
+> {
+  /**
+   * Keeps the disk's label with the shards, so that neither can be lost without the other. `read()` returns `undefined` for an empty
+   * disk, and `write(label)` must be durable. Both may return promises. The caller must hold the disk's lock.
+   */
+  readonly label: LabelStorage
+  /**
+   * Makes a follower's replica equal to the leader's, and removes what only the follower has. The leader calls it for each follower
+   * in every leader epoch, for one that joins or returns, and after a failed `send`. It repeats a failed call after a backoff.
+   *
+   * Contact the follower and send the bulk first, with your own timeouts. Then await `pauseWrites()`, and send the rest within
+   * `maxLagMs`. The follower can be elected at any moment, so it must never have less than its acknowledged writes: copy beside
+   * the replica, and switch atomically.
+   */
+  readonly copy: (follower: ShardFollower, pauseWrites: () => Promise<void>) => Promise<unknown>
+  /** Milliseconds for which a follower may hold up requests, before it leaves the ISR or its copy is aborted. @default 10_000 */
+  readonly maxLagMs?: number
+}
+
+/**
+ * A broker that does the bookkeeping for an application's replicated shards. The callbacks of `write`, `read` and `accept` run one
+ * at a time for each shard, so none may wait for another on the same shard.
+ */
+export interface ShardServer extends AsyncDisposable {
+  /** For `ready`, `failed`, `suspend` and the rest of the life cycle. */
+  readonly broker: Broker
+  /**
+   * Applies a write on the leader and sends it to the followers, in call order. It resolves with the result of `apply` once every
+   * replica that could be elected has the write, and the ISR has `min.insync.replicas`.
+   *
+   * @throws BROKER_NOT_LEADER, BROKER_NOT_ENOUGH_REPLICAS, BROKER_SHARD_BUSY or the error of `apply`, and nothing is written;
+   *   BROKER_OUTCOME_UNKNOWN or the signal's reason, and the write may survive
+   */
+  write<Result>(partition: PartitionName, write: ShardWrite<Result>): Promise<Result>
+  /**
+   * Runs a linearizable read on the leader: it sees every acknowledged write, and nothing that an election could undo. It takes
+   * one `store.barrier()`.
+   *
+   * @throws BROKER_NOT_LEADER, BROKER_NOT_ENOUGH_REPLICAS, BROKER_SHARD_BUSY, the error of the barrier or of `read`, the signal's reason
+   */
+  read<Result>(
+    partition: PartitionName,
+    read: () => Result | Promise<Result>,
+    options?: { readonly signal?: AbortSignal | undefined },
+  ): Promise<Result>
+  /**
+   * Runs a follower's part of a `send` or `copy`, if the token is from its current leader and no later one has arrived. One token may
+   * carry several requests. It does not authenticate the sender.
+   *
+   * @throws BROKER_NOT_FOLLOWER, the error of `apply`. The leader's `send` or `copy` must then reject
+   */
+  accept<Result>(
+    token: string,
+    apply: (partition: LocalPartition) => Result | Promise<Result>,
+  ): Promise<Result>
+  /** The same as `broker.close`. It also waits for the callbacks that use a replica, and aborts copies. */
+  close(options?: { readonly controlled?: boolean }): Promise<void>
+}
+
+const absent = matching<undefined>('absent', (given) => given === undefined)
+const optionsCheck = fields({
+  label: withMethods<LabelStorage>('read', 'write'),
+  copy: callable<CopyShard>(),
+  maxLagMs: withDefault(number({ above: 0, max: 2 ** 31 - 1 }), 10_000),
+  isCaughtUp: absent,
+  logDirs: absent,
+  replication: absent,
+})
+const nameCheck = fields({ topicId: text(1_000), partitionId: integer(0) })
+const writeCheck = fields({ apply: callable(), send: callable() })
+
+/**
+ * Starts a broker for an application that stores and sends its own data. It decides whose acknowledgements a write needs, what a
+ * follower accepts, and when a laggard leaves the ISR or an isolated leader resigns. It opens no file or socket.
+ *
+ * If the disk belongs to another cluster or the metadata has been restored, the broker fails with BROKER_STORAGE_MISMATCH before
+ * it registers or calls a publisher.
+ *
+ * @throws TypeError for invalid options; BROKER_STORAGE_MISMATCH if the label is invalid or names another server; the error of `label.read`
+ */
+export async function openShardServer<D extends Controller = Controller>(
+  options: ShardServerOptions<D>,
+): Promise<ShardServer> {
+  const { label, copy, maxLagMs } = checkedOptions('openShardServer', optionsCheck, options)
+  const { label: _label, copy: _copy, maxLagMs: _maxLagMs, ...others } = options
+  const isCaughtUp: BrokerOptions['isCaughtUp'] = (candidate) =>
+    shards.leaderOf(candidate)?.isCaughtUp(candidate) ?? false
+  const given = { ...others, isCaughtUp, logDirs: ['unread'] }
+  const parsed = parseBrokerOptions(given, 'openShardServer')
+  const { id, store, clock, random, minRetryBackoffMs, maxRetryBackoffMs } = parsed
+  const { directoryId, claim } = await readDisk(label, id, random)
+  const shards: LocalShards = new LocalShards({
+    brokerId: id,
+    brokerEpoch: () => broker.brokerEpoch,
+    isServing: () => broker.serving,
+    isSuspended: (partition) => broker.isSuspended(partition),
+    resign(partition) {
+      void broker.suspend(partition)
+      broker.resume(partition)
+    },
+    copy,
+    maxLagMs,
+    retryBackoff: { minMs: minRetryBackoffMs, maxMs: maxRetryBackoffMs },
+    store,
+    clock,
+    random,
+    logger: childLogger(parsed.logger, { broker: id }),
+  })
+  const broker = new ClusterBroker(
+    { ...parsed, logDirs: [directoryId], publishers: shards.around(parsed.publishers) },
+    { shards, claim },
+  )
+  const leaderOf = (call: string, partition: PartitionName): ShardLeader => {
+    const { topicId, partitionId } = checkedOptions(call, nameCheck, partition)
+    const leader = shards.leaderOf(partition)
+    if (leader !== undefined && broker.serving) return leader
+    const isElected = broker.partitions.get(topicId, partitionId)?.role === 'leader'
+    const reason = isElected ? 'has not opened, or does not yet serve,' : 'does not lead'
+    const message = `${call}: broker ${id} is ${broker.state}, and ${reason} partition ${partitionId} of topic id ${topicId}`
+    throw new BrokerError('BROKER_NOT_LEADER', message, { topicId, partitionId })
+  }
+  return {
+    broker,
+    async write(partition, write) {
+      checkedOptions('write', writeCheck, write)
+      return raceSignal(leaderOf('write', partition).write(write), write.signal)
+    },
+    async read(partition, read, { signal = new AbortController().signal } = {}) {
+      const leader = leaderOf('read', partition)
+      // A move or a preferred election does not wait until a leader that is cut off has stopped serving.
+      await store.barrier({ signal })
+      return raceSignal(leader.read(read, signal), signal)
+    },
+    accept: (token, apply) => shards.accept(token, apply),
+    close: (how) => broker.close(how),
+    [Symbol.asyncDispose]: () => broker.close(),
+  }
+}

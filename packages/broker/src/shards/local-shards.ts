@@ -1,0 +1,183 @@
+import type { Offset } from '@quorate/base'
+import { type ControllerImage, deltaBetween } from '@quorate/controller'
+import { inTurns } from '../delta-applier/in-turns.ts'
+import {
+  directoryOf,
+  isOffline,
+  type LocalPartition,
+  partitionKey,
+  type PartitionName,
+} from '../delta-applier/local-partitions.ts'
+import type { DeltaPublisher, LocalChanges } from '../delta-applier/publisher.ts'
+import { BrokerError } from '../errors.ts'
+import { Serial } from '../serial.ts'
+import { type LeaderPorts, ShardLeader } from './shard-leader.ts'
+import { decodeToken, isOlder, type Token } from './token.ts'
+
+/** Options of {@link LocalShards}. */
+export interface LocalShardsOptions extends LeaderPorts {
+  readonly brokerId: number
+  readonly brokerEpoch: () => number | undefined
+  readonly isSuspended: (partition: PartitionName) => boolean
+}
+
+interface Shard {
+  partition: LocalPartition
+  /** The publishers must reach this offset first. Until then they have not opened the replica, or may still delete an earlier one. */
+  readonly addedAt: Offset
+  /** Held by whatever reads or changes the replica, in any role. */
+  readonly lock: Serial
+  leader?: ShardLeader | undefined
+  accepted?: Token
+}
+
+/** The roles of a server's replicas. They follow the metadata ahead of the application's publishers, which only open and delete them. */
+export class LocalShards implements DeltaPublisher {
+  readonly name = 'shard roles'
+  readonly #options: LocalShardsOptions
+  readonly #shards = new Map<string, Shard>()
+  readonly #unopened = new Set<Shard>()
+  /** The calls that still use replicas which have left this broker. */
+  readonly #leaving = new Set<Promise<unknown>>()
+  #image: ControllerImage | undefined
+  #isClosed = false
+
+  constructor(options: LocalShardsOptions) {
+    this.#options = options
+  }
+
+  async publish(changes: LocalChanges, { signal }: { readonly signal: AbortSignal }): Promise<void> {
+    const { image, offset, deletes, leaders, followers, isrChanges } = changes
+    const turns = { clock: this.#options.clock, signal }
+    const [changedBroker] = deltaBetween(this.#image ?? image, image).brokers
+    this.#image = image
+    await inTurns(deletes, (partition) => this.#remove(keyOf(partition)), turns)
+    for (const list of [leaders, followers, isrChanges])
+      await inTurns(list, (partition) => this.#assign(partition, offset), turns)
+    if (changedBroker !== undefined)
+      await inTurns(this.#shards.values(), ({ leader, partition }) => leader?.update(partition, image), turns)
+  }
+
+  /** Surrounds the application's publishers. */
+  around(publishers: readonly DeltaPublisher[]): DeltaPublisher[] {
+    const opened = (shard: Shard, offset: Offset): void => {
+      if (shard.addedAt <= offset && this.#unopened.delete(shard)) this.#review(shard)
+    }
+    const { clock } = this.#options
+    return [
+      { name: 'removed shards', publish: async () => void (await Promise.all(this.#leaving)) },
+      ...publishers,
+      {
+        name: 'opened shards',
+        publish: ({ offset }, { signal }) =>
+          inTurns(this.#unopened, (shard) => opened(shard, offset), { clock, signal }),
+      },
+    ]
+  }
+
+  leaderOf(partition: PartitionName): ShardLeader | undefined {
+    return this.#shards.get(keyOf(partition))?.leader
+  }
+
+  async accept<Result>(
+    text: string,
+    apply: (partition: LocalPartition) => Result | Promise<Result>,
+  ): Promise<Result> {
+    const token = decodeToken(text)
+    if (token === undefined) throw this.#refused('the token is malformed')
+    const shard = this.#shards.get(keyOf(token))
+    if (shard === undefined) throw this.#refused('it has no such replica')
+    return shard.lock.run(async () => {
+      const reason = this.#refusalOf(token, shard)
+      if (reason !== undefined) throw this.#refused(reason)
+      shard.accepted = token
+      return apply(structuredClone(shard.partition))
+    })
+  }
+
+  /** A suspension always ends the leader epoch, so the closed leader stays until then. */
+  suspensionChanged(partition: PartitionName): void {
+    if (this.#options.isSuspended(partition)) this.leaderOf(partition)?.close()
+  }
+
+  servingChanged(): void {
+    for (const { leader } of this.#shards.values()) leader?.wake()
+  }
+
+  /** Resolves when no call uses a replica any more. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    for (const key of this.#shards.keys()) this.#remove(key)
+    await Promise.all(this.#leaving)
+  }
+
+  #assign(partition: LocalPartition, offset: Offset): void {
+    if (this.#isClosed) return
+    let shard = this.#shards.get(keyOf(partition))
+    if (shard === undefined) {
+      shard = { partition, addedAt: offset, lock: new Serial() }
+      this.#shards.set(keyOf(partition), shard)
+      this.#unopened.add(shard)
+    }
+    shard.partition = partition
+    this.#review(shard)
+  }
+
+  #review(shard: Shard): void {
+    const { partition, lock } = shard
+    if (shard.leader?.leaderEpoch !== partition.leaderEpoch) {
+      shard.leader?.close()
+      // The publishers see an unclean election before a copy spreads its loss.
+      const leads =
+        partition.role === 'leader' && partition.leaderRecoveryState === 0 && this.#isUsable(shard)
+      shard.leader = leads ? new ShardLeader(this.#options, partition, lock, this.#image!) : undefined
+    }
+    shard.leader?.update(partition, this.#image!)
+  }
+
+  #remove(key: string): void {
+    const shard = this.#shards.get(key)
+    if (shard === undefined) return
+    this.#shards.delete(key)
+    this.#unopened.delete(shard)
+    shard.leader?.close()
+    const idle = shard.lock.idle().then(() => this.#leaving.delete(idle))
+    this.#leaving.add(idle)
+  }
+
+  /** The store's image has every suspension that has been reported, although `shard.partition` may not. */
+  #isUsable(shard: Shard): boolean {
+    const { store, brokerId, isSuspended } = this.#options
+    const { topicId, partitionId, leaderEpoch } = shard.partition
+    if (this.#shards.get(keyOf(shard.partition)) !== shard || this.#unopened.has(shard)) return false
+    const newest = store.image.partitions.get([topicId, partitionId])
+    return (
+      newest?.leaderEpoch === leaderEpoch && !isOffline(directoryOf(newest, brokerId)) && !isSuspended(newest)
+    )
+  }
+
+  #refusalOf(token: Token, shard: Shard): string | undefined {
+    const { leaderEpoch } = shard.partition
+    if (token.clusterId !== this.#image?.clusterId || token.brokerEpoch !== this.#options.brokerEpoch())
+      return 'it is meant for another process'
+    if (token.leaderEpoch !== leaderEpoch)
+      return `its leader epoch is ${token.leaderEpoch}, not ${leaderEpoch}`
+    if (shard.accepted !== undefined && isOlder(token, shard.accepted)) return 'a later one has overtaken it'
+    return this.#isUsable(shard)
+      ? undefined
+      : 'the replica is suspended, is changing its role, or is not open yet'
+  }
+
+  #refused(reason: string): BrokerError {
+    const { brokerId } = this.#options
+    return new BrokerError(
+      'BROKER_NOT_FOLLOWER',
+      `broker ${brokerId} refuses a leader's request: ${reason}`,
+      { brokerId },
+    )
+  }
+}
+
+function keyOf({ topicId, partitionId }: PartitionName): string {
+  return partitionKey(topicId, partitionId)
+}

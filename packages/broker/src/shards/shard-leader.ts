@@ -1,0 +1,244 @@
+import { configByTopic, type ControllerImage } from '@quorate/controller'
+import { isBelowMinimum } from '@quorate/controller/internal'
+import type { ControllerChannel } from '../controller-channel.ts'
+import { directoryOf, isOffline, type LocalPartition } from '../delta-applier/local-partitions.ts'
+import { BrokerError, type BrokerErrorCode, errorMessage } from '../errors.ts'
+import { RepeatedRequest } from '../failures/repeated-request.ts'
+import type { IsrCandidate } from '../replication/is-caught-up.ts'
+import { isActive } from '../replication/isr-proposal.ts'
+import { Serial } from '../serial.ts'
+import { FollowerLink, type LinkPorts, type ShardFollower } from './follower-link.ts'
+import { encodeToken } from './token.ts'
+
+/** The two halves of a write. */
+export interface ShardWrite<Result> {
+  /** Makes the change durable on the leader. If it throws, it must have changed nothing. */
+  readonly apply: () => Result | Promise<Result>
+  /** Resolves once the follower has made the same change durable, inside its `accept`. It is called at most once for each follower. */
+  readonly send: (follower: ShardFollower, result: Result) => Promise<unknown>
+  /** Ends the caller's wait. A write that has begun continues. */
+  readonly signal?: AbortSignal | undefined
+}
+
+/** What all leaders of a server share. */
+export interface LeaderPorts extends LinkPorts {
+  readonly store: Pick<ControllerChannel, 'attempt' | 'image'>
+  readonly isServing: () => boolean
+  /** Lets another replica lead. */
+  readonly resign: (partition: LocalPartition) => void
+}
+
+const maxWaitingRequests = 10_000
+
+/**
+ * Leads one shard for one leader epoch.
+ *
+ * A request returns only while every replica that the controller could elect is equal to the leader: the ISR, and the followers
+ * that `isCaughtUp` has confirmed at this partition epoch. Eligible leader replicas exist only below the minimum, where none returns.
+ */
+export class ShardLeader {
+  readonly #ports: LeaderPorts
+  readonly #lock: Serial
+  readonly #brokerEpoch: number
+  /** Keeps the order of the requests, which must not hold the lock while they wait for a copy. */
+  readonly #requests = new Serial()
+  readonly #links = new Map<number, FollowerLink>()
+  readonly #confirmed = new Set<number>()
+  readonly #removal: RepeatedRequest
+  #partition: LocalPartition
+  #wake: (() => void) | undefined
+  #waiting = 0
+  #sequence = 0
+  #isClosed = false
+
+  constructor(ports: LeaderPorts, partition: LocalPartition, lock: Serial, image: ControllerImage) {
+    this.#ports = ports
+    this.#partition = partition
+    this.#lock = lock
+    this.#brokerEpoch = image.brokers.get(partition.leader)?.brokerEpoch ?? 0
+    this.#removal = new RepeatedRequest(() => this.#removeLaggards(), ports)
+  }
+
+  get leaderEpoch(): number {
+    return this.#partition.leaderEpoch
+  }
+
+  /** Call it when the partition or a broker has changed. */
+  update(partition: LocalPartition, image: ControllerImage): void {
+    if (this.#isClosed) return
+    if (partition.partitionEpoch > this.#partition.partitionEpoch) this.#confirmed.clear()
+    this.#partition = partition
+    const isOnline = (id: number): boolean => isActive(image, id) && !isOffline(directoryOf(partition, id))
+    const followers = partition.replicas.filter(
+      (id) => id !== partition.leader && (this.#isElectable(id) || isOnline(id)),
+    )
+    for (const [id, link] of this.#links) {
+      if (followers.includes(id) && link.brokerEpoch === image.brokers.get(id)?.brokerEpoch) continue
+      link.close()
+      this.#links.delete(id)
+    }
+    for (const id of followers) if (!this.#links.has(id)) this.#links.set(id, this.#linkTo(id, image))
+    this.#changed()
+  }
+
+  isCaughtUp({ brokerId, brokerEpoch, partitionEpoch }: IsrCandidate): boolean {
+    const link = this.#links.get(brokerId)
+    if (partitionEpoch !== this.#partition.partitionEpoch || link?.brokerEpoch !== brokerEpoch) return false
+    if (!link.isEqual) return false
+    this.#confirmed.add(brokerId)
+    return true
+  }
+
+  write<Result>({ apply, send, signal }: ShardWrite<Result>): Promise<Result> {
+    const replicate = async (): Promise<Result> => {
+      const result = await apply()
+      await Promise.all(Array.from(this.#links.values(), (link) => link.send((to) => send(to, result))))
+      return result
+    }
+    return this.#inOrder(async () => {
+      const result = await this.#locked(replicate, signal)
+      await this.#untilEqual().catch((cause: unknown) => {
+        const message = `the write may or may not survive, because ${errorMessage(cause)}`
+        throw new BrokerError('BROKER_OUTCOME_UNKNOWN', message, this.#details, { cause })
+      })
+      return result
+    })
+  }
+
+  read<Result>(read: () => Result | Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
+    return this.#inOrder(() => this.#locked(read, signal))
+  }
+
+  /** The broker has started or stopped serving. */
+  wake(): void {
+    this.#wake?.()
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#removal.close()
+    for (const link of this.#links.values()) link.close()
+    this.wake()
+  }
+
+  async #inOrder<Result>(request: () => Promise<Result>): Promise<Result> {
+    if (this.#waiting === maxWaitingRequests)
+      throw this.#error('BROKER_SHARD_BUSY', `has ${maxWaitingRequests} waiting requests`)
+    this.#waiting += 1
+    return this.#requests.run(request).finally(() => (this.#waiting -= 1))
+  }
+
+  async #locked<Result>(
+    task: () => Result | Promise<Result>,
+    signal: AbortSignal | undefined,
+  ): Promise<Result> {
+    await this.#untilEqual()
+    return this.#lock.run(async () => {
+      signal?.throwIfAborted()
+      this.#assertAvailable()
+      return task()
+    })
+  }
+
+  async #untilEqual(): Promise<void> {
+    for (;;) {
+      this.#assertAvailable()
+      if ([...this.#links].every(([id, link]) => link.isEqual || !this.#isElectable(id))) return
+      await new Promise<void>((resolve) => void (this.#wake = resolve))
+    }
+  }
+
+  #assertAvailable(): void {
+    const { store, isServing } = this.#ports
+    const { topicId, partitionId, leaderEpoch, isr } = this.#partition
+    // A read's barrier has advanced this image, and perhaps not yet the partition.
+    const isDeposed = store.image.partitions.get([topicId, partitionId])?.leaderEpoch !== leaderEpoch
+    if (this.#isClosed || isDeposed) throw this.#error('BROKER_NOT_LEADER', 'has a new leader epoch')
+    if (!isServing()) throw this.#error('BROKER_NOT_LEADER', 'is on a broker that is not serving')
+    if (isBelowMinimum(this.#partition, this.#minimum))
+      throw this.#error('BROKER_NOT_ENOUGH_REPLICAS', `has only the ISR [${isr.join(', ')}]`)
+  }
+
+  get #minimum(): number {
+    return Number(configByTopic(this.#ports.store.image, 'min.insync.replicas')(this.#partition.topicName))
+  }
+
+  #isElectable(brokerId: number): boolean {
+    return this.#partition.isr.includes(brokerId) || this.#confirmed.has(brokerId)
+  }
+
+  #linkTo(brokerId: number, { brokers, clusterId }: ControllerImage): FollowerLink {
+    const { topicId, topicName, partitionId, leaderEpoch } = this.#partition
+    const brokerEpoch = brokers.get(brokerId)?.brokerEpoch
+    const epochs = { brokerEpoch: brokerEpoch ?? 0, leaderEpoch, leaderBrokerEpoch: this.#brokerEpoch }
+    const token = (): string =>
+      encodeToken({ clusterId, topicId, partitionId, ...epochs, sequence: ++this.#sequence })
+    return new FollowerLink(this.#ports, {
+      brokerEpoch,
+      lock: this.#lock,
+      address: () => ({ topicId, topicName, partitionId, brokerId, token: token() }),
+      onChange: () => this.#changed(),
+      onFailure: (previousMs) => this.#resignIfIsolated(previousMs),
+    })
+  }
+
+  #changed(): void {
+    if (this.#laggards.length > 0) this.#removal.wake()
+    this.wake()
+  }
+
+  get #laggards(): number[] {
+    return this.#partition.isr.filter((id) => this.#links.get(id)?.isLagging === true)
+  }
+
+  /** Requests keep waiting for a laggard until the image shows its removal. @returns whether to check again */
+  async #removeLaggards(): Promise<boolean> {
+    const { topicId, topicName, partitionId, leader, leaderEpoch, partitionEpoch, isr } = this.#partition
+    const { store, logger, maxLagMs } = this.#ports
+    const laggards = this.#laggards
+    if (laggards.length === 0) return false
+    const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
+    const message = `broker ${laggards.join(' and ')} lags in ${topicName}-${partitionId}, and leaves its ISR`
+    logger.warn({ code, ...this.#details, laggards, maxLagMs }, message)
+    const newIsrWithEpochs = isr.filter((id) => !laggards.includes(id)).map((brokerId) => ({ brokerId }))
+    const partitions = [{ partitionIndex: partitionId, leaderEpoch, partitionEpoch, newIsrWithEpochs }]
+    await store.attempt.alterPartition({
+      brokerId: leader,
+      brokerEpoch: this.#brokerEpoch,
+      topics: [{ topicId, partitions }],
+    })
+    return true
+  }
+
+  /**
+   * A leader cannot tell its own isolation from the death of its followers. It resigns only if the controller still hears an eligible
+   * one, and enough of them to take writes without it. A copy that is merely slow has not failed since `sinceMs`.
+   */
+  #resignIfIsolated(sinceMs: number): void {
+    const { isr, eligibleLeaderReplicas, topicName, partitionId } = this.#partition
+    const links = [...this.#links.values()]
+    if (isr.length > 1 || !eligibleLeaderReplicas.some((id) => this.#links.has(id))) return
+    if (
+      sinceMs === -Infinity ||
+      links.length < this.#minimum ||
+      links.some(({ failedMs }) => failedMs < sinceMs)
+    )
+      return
+    const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
+    this.#ports.logger.warn(
+      { code, ...this.#details },
+      `the leader of ${topicName}-${partitionId} reaches no follower, and resigns`,
+    )
+    this.#ports.resign(this.#partition)
+  }
+
+  get #details(): Record<string, unknown> {
+    const { topicId, partitionId } = this.#partition
+    return { topicId, partitionId }
+  }
+
+  #error(code: BrokerErrorCode, reason: string): BrokerError {
+    const { topicName, partitionId } = this.#partition
+    return new BrokerError(code, `partition ${topicName}-${partitionId} ${reason}`, this.#details)
+  }
+}

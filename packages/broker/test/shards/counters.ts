@@ -1,0 +1,160 @@
+import { raceSignal, silentLogger, sleep } from '@quorate/base'
+import {
+  type DiskLabel,
+  openShardServer,
+  type ShardFollower,
+  type ShardServer,
+  type ShardServerOptions,
+} from '../../src/index.ts'
+import { type ClusterOptions, TestCluster } from '../support/cluster.ts'
+
+/** A counter is a text with one character for each increment, so that a lost or repeated one shows. */
+interface Disk {
+  label?: DiskLabel
+  readonly counters: Map<number, string>
+}
+
+/** Replicated counters on `openShardServer`. An increment is not idempotent, and a copy replaces the whole counter. */
+export class Counters {
+  readonly cluster: TestCluster
+  readonly servers = new Map<number, ShardServer>()
+  readonly disks = new Map<number, Disk>()
+  /** The servers that reach the controllers, but no other server. */
+  readonly isolated = new Set<number>()
+  /** Awaited before a request between two servers arrives. */
+  transit: (from: number, to: number, kind: string) => unknown = () => sleep(this.cluster.clock, 1)
+  /** Awaited in each call of a publisher, before its deletions. */
+  publishing: (id: number) => unknown = () => undefined
+
+  constructor(cluster: TestCluster) {
+    this.cluster = cluster
+  }
+
+  static async open(
+    ids: number[],
+    assignments: number[][],
+    options: Partial<ClusterOptions> = {},
+    minimum = 2,
+  ) {
+    const cluster = await TestCluster.open({
+      controllers: 1,
+      brokers: 0,
+      sessionTimeoutMs: 2_000,
+      ...options,
+    })
+    const counters = new Counters(cluster)
+    for (const id of ids) await counters.start(id)
+    await cluster.until(() => cluster.brokers.every(({ serving }) => serving))
+    const topic = {
+      name: 'counters',
+      assignments: assignments.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
+      configs: [{ name: 'min.insync.replicas', value: String(minimum) }],
+    }
+    await cluster.clock.settle(counters.execute.createTopics({ topics: [topic] }))
+    await cluster.clock.advance(300)
+    return counters
+  }
+
+  get execute() {
+    return this.cluster.process(1).store.execute
+  }
+
+  get partitions() {
+    return [...this.cluster.image.partitions]
+  }
+
+  get isHealed() {
+    return this.partitions.every(
+      ({ isr, replicas, removingReplicas }) =>
+        isr.length === replicas.length && removingReplicas.length === 0,
+    )
+  }
+
+  async start(id: number, more: Partial<ShardServerOptions> = {}) {
+    const disk: Disk = this.disks.get(id) ?? { counters: new Map() }
+    this.disks.set(id, disk)
+    const { counters } = disk
+    await this.cluster.start(id, {
+      open: async ({ logDirs: _, ...options }) => {
+        const server = await openShardServer({
+          ...options,
+          logger: silentLogger,
+          maxLagMs: 600,
+          label: { read: () => disk.label, write: (label) => (disk.label = label) },
+          publishers: [
+            {
+              name: 'counters',
+              publish: async ({ reset, deletes, leaders, followers }, { signal }) => {
+                await raceSignal(Promise.resolve(this.publishing(id)), signal)
+                const kept = new Set([...leaders, ...followers].map(({ partitionId }) => partitionId))
+                for (const shard of reset ? counters.keys() : deletes.map(({ partitionId }) => partitionId))
+                  if (!kept.has(shard)) counters.delete(shard)
+              },
+            },
+          ],
+          copy: async (follower, pauseWrites) => {
+            await this.#send(id, follower, 'probe', (own) => own)
+            await pauseWrites()
+            const whole = counters.get(follower.partitionId) ?? ''
+            await this.#send(id, follower, 'copy', () => whole)
+          },
+          ...more,
+        })
+        this.servers.set(id, server)
+        return server.broker
+      },
+    })
+    return this.servers.get(id)!
+  }
+
+  async kill(id: number) {
+    this.servers.delete(id)
+    await this.cluster.kill(id)
+  }
+
+  async stop(id: number) {
+    await this.cluster.clock.settle(this.cluster.process(id).close())
+    this.servers.delete(id)
+  }
+
+  move(partitionIndex: number, replicas: number[] | null) {
+    return this.execute.alterPartitionReassignments({
+      topics: [{ name: 'counters', partitions: [{ partitionIndex, replicas }] }],
+    })
+  }
+
+  increment(id: number, mark: string, shard = 0, signal?: AbortSignal) {
+    const { counters } = this.disks.get(id)!
+    return this.servers.get(id)!.write(this.partitions[shard]!, {
+      apply: () => counters.set(shard, (counters.get(shard) ?? '') + mark).get(shard)!,
+      send: (follower) => this.#send(id, follower, 'write', (own) => own + mark),
+      signal,
+    })
+  }
+
+  read(id: number, shard = 0) {
+    return this.servers.get(id)!.read(this.partitions[shard]!, () => this.valueOn(id, shard))
+  }
+
+  valueOn(id: number, shard = 0) {
+    return this.disks.get(id)!.counters.get(shard) ?? ''
+  }
+
+  /** A request that has left arrives, however late, at whichever process then has the follower's id. */
+  async #send(
+    from: number,
+    { brokerId: to, token, signal }: ShardFollower,
+    kind: string,
+    change: (own: string) => string,
+  ) {
+    signal.throwIfAborted()
+    await this.transit(from, to, kind)
+    const server = this.servers.get(to)
+    if (server === undefined || this.isolated.has(from) || this.isolated.has(to))
+      throw new Error('unreachable')
+    await server.accept(token, ({ partitionId }) =>
+      this.disks.get(to)!.counters.set(partitionId, change(this.valueOn(to, partitionId))),
+    )
+    await this.transit(to, from, 'response')
+  }
+}

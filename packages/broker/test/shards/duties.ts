@@ -1,0 +1,28 @@
+type Edit = readonly [file: string, find: string, replace: string]
+
+const leader = 'src/shards/shard-leader.ts'
+const follower = 'src/shards/local-shards.ts'
+const label = 'src/shards/disk-label.ts'
+const application = 'test/shards/counters.ts'
+
+/** For each duty of a sharded system, the edit that leaves it out. */
+export const duties: Record<string, Edit> = {
+  'confirm only an equal follower': [leader, 'if (!link.isEqual) return false', ''],
+  'wait for a confirmed follower': [leader, 'this.#confirmed.add(brokerId)', ''],
+  'wait for the ISR': [leader, 'link.isEqual || !this.#isElectable(id)', 'true'],
+  'require the minimum': [leader, 'isBelowMinimum(this.#partition, this.#minimum)', 'false'],
+  'remove a laggard': [leader, 'this.#removal.wake()', ';'],
+  'resign when isolated': [leader, 'this.#ports.resign(this.#partition)', ''],
+  'confirm a read': ['src/shard-server.ts', 'await store.barrier({ signal })', ''],
+  'refuse another leader epoch': [follower, 'token.leaderEpoch !== leaderEpoch', 'false'],
+  'refuse an overtaken request': [follower, 'isOlder(token, shard.accepted)', 'false'],
+  'wait for a pending deletion': [follower, ' || this.#unopened.has(shard)', ''],
+  'give an empty disk a new id': [label, 'randomId(random)', 'String(brokerId)'],
+  "refuse another server's disk": [label, 'label.brokerId !== brokerId', 'false'],
+  'copy atomically': [application, "'probe', (own) => own", "'probe', () => ''"],
+  'make a follower equal': [
+    application,
+    "'copy', () => whole",
+    "'copy', (own) => own + whole.slice(own.length)",
+  ],
+}
