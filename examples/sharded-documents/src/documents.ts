@@ -1,57 +1,69 @@
+import type { DiskLabel } from '@quorate/broker'
 import { Level } from 'level'
 import { z } from 'zod'
 
-/** The higher leader epoch wins, and then the higher revision. Writes and copies can therefore arrive in any order. */
-export const Document = z.object({ id: z.string(), text: z.string(), epoch: z.int(), revision: z.int() })
+const Document = z.object({ id: z.string(), text: z.string() })
 export type Document = z.infer<typeof Document>
+
+/** An atomic change of one shard. */
+export const Change = z.object({
+  documents: z.array(Document),
+  /** The documents replace all whose ids follow `after`, up to the last of them, or to the end if there are none. */
+  after: z.string().optional(),
+  /** Names the shard's new contents: replicas with the same version are equal. One that is being copied has none. */
+  version: z.string().optional(),
+})
+export type Change = z.infer<typeof Change>
 
 const rangeOf = (shard: string): { gt: string; lt: string } => ({ gt: `${shard}/`, lt: `${shard}0` })
 
-/** The documents of all local shards. Changes run in call order, and a write resolves when it is on disk. */
+/** The documents of all local shards. A change resolves when it is on disk. */
 export class Documents implements AsyncDisposable {
   readonly #database: Level
   readonly #documents
-  #last: Promise<unknown> = Promise.resolve()
 
   constructor(path: string) {
     this.#database = new Level(path)
     this.#documents = this.#database.sublevel<string, Document>('documents', { valueEncoding: 'json' })
   }
 
-  /** Returns the value that this disk has under `name`. An empty disk stores `first`. */
-  async pinned(name: string, first: string): Promise<string> {
-    const stored = await this.#database.get(name)
-    if (stored === undefined) await this.#database.put(name, first, { sync: true })
-    return stored ?? first
+  /** The label is in the database, so that it is lost together with the documents. */
+  async readLabel(brokerId: number): Promise<DiskLabel | undefined> {
+    const [label, directoryId, origin] = await this.#database.getMany(['label', 'directory id', 'origin'])
+    if (label !== undefined) return JSON.parse(label) as DiskLabel
+    if (directoryId === undefined || origin === undefined) return undefined
+    // A disk of release 0.10.
+    const [clusterId = '', restoredAt] = origin.split('@')
+    await this.writeLabel({ directoryId, brokerId, clusterId, restoredAt: Number(restoredAt) })
+    return this.readLabel(brokerId)
+  }
+
+  writeLabel(label: DiskLabel): Promise<void> {
+    return this.#database.put('label', JSON.stringify(label), { sync: true })
   }
 
   get(shard: string, id: string): Promise<Document | undefined> {
     return this.#documents.get(`${shard}/${id}`)
   }
 
-  /** Stores the next revision of a document. */
-  put(shard: string, draft: Omit<Document, 'revision'>): Promise<Document> {
-    return this.#inOrder(async () => {
-      const document = { ...draft, revision: ((await this.get(shard, draft.id))?.revision ?? 0) + 1 }
-      await this.#store(shard, [document])
-      return document
-    })
+  version(shard: string): Promise<string | undefined> {
+    return this.#database.get(`version/${shard}`)
   }
 
-  /** Stores those documents that are newer than the local ones. */
-  merge(shard: string, documents: readonly Document[]): Promise<void> {
-    return this.#inOrder(async () => {
-      const local = await this.#documents.getMany(documents.map(({ id }) => `${shard}/${id}`))
-      const isNewer = ({ epoch, revision }: Document, index: number): boolean =>
-        local[index] === undefined || (epoch - local[index].epoch || revision - local[index].revision) > 0
-      await this.#store(shard, documents.filter(isNewer))
-    })
+  /** The next documents, by id. */
+  page(shard: string, after: string): Promise<Document[]> {
+    return this.#documents.values({ ...rangeOf(shard), gt: `${shard}/${after}`, limit: 20 }).all()
   }
 
-  /** A snapshot with every write that began before the call. */
-  async *batches(shard: string): AsyncGenerator<Document[]> {
-    await using iterator = await this.#inOrder(async () => this.#documents.values(rangeOf(shard)))
-    for (let batch = await iterator.nextv(20); batch.length > 0; batch = await iterator.nextv(20)) yield batch
+  async change(shard: string, { documents, after, version }: Change): Promise<void> {
+    const sublevel = this.#documents
+    const lt = documents.length > 0 ? `${shard}/${documents.at(-1)!.id}` : rangeOf(shard).lt
+    const replaced = after === undefined ? [] : await sublevel.keys({ gt: `${shard}/${after}`, lt }).all()
+    const batch = this.#database.batch().del(`version/${shard}`)
+    for (const key of replaced) batch.del(key, { sublevel })
+    for (const document of documents) batch.put(`${shard}/${document.id}`, document, { sublevel })
+    if (version !== undefined) batch.put(`version/${shard}`, version)
+    await batch.write({ sync: true })
   }
 
   async *shards(): AsyncGenerator<string> {
@@ -63,23 +75,12 @@ export class Documents implements AsyncDisposable {
     }
   }
 
-  delete(shard: string): Promise<void> {
-    return this.#inOrder(() => this.#documents.clear(rangeOf(shard)))
+  async delete(shard: string): Promise<void> {
+    await this.change(shard, { documents: [] })
+    await this.#documents.clear(rangeOf(shard))
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#inOrder(() => this.#database.close())
-  }
-
-  #store(shard: string, documents: readonly Document[]): Promise<void> {
-    const batch = this.#database.batch()
-    for (const one of documents) batch.put(`${shard}/${one.id}`, one, { sublevel: this.#documents })
-    return batch.write({ sync: true })
-  }
-
-  #inOrder<Result>(change: () => Promise<Result>): Promise<Result> {
-    const result = this.#last.then(change)
-    this.#last = Promise.allSettled([result])
-    return result
+    return this.#database.close()
   }
 }

@@ -4,7 +4,7 @@ import { z } from 'zod'
 
 export const sessionTimeoutMs = 4_000
 /** A write needs this many replicas in the ISR. */
-export const minInSync = 2
+const minInSync = 2
 
 const controller = defineController({ sessionTimeoutMs })
 
@@ -14,7 +14,7 @@ const indexes = table(
   {
     name: z.string(),
     shards: z.int().min(1),
-    /** A follower that has not acknowledged a write after this time leaves the ISR. */
+    /** A request to a follower fails after this time. */
     maxLagMs: z.int().min(1).default(2_000),
     /** The pause after each batch of a copy. */
     copyPauseMs: z.int().min(0).default(0),

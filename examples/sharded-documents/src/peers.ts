@@ -1,19 +1,11 @@
+import type { ShardFollower } from '@quorate/broker'
 import type { ControllerImage } from '@quorate/controller'
-import { z } from 'zod'
-import { Document } from './documents.ts'
-
-/** What a leader sends to a follower. The follower refuses other epochs than its own. */
-export const Replication = z.object({
-  topicId: z.string(),
-  partitionId: z.int(),
-  leaderEpoch: z.int(),
-  brokerEpoch: z.int(),
-  documents: z.array(Document),
-})
-type Replication = z.infer<typeof Replication>
+import type { Image } from '@quorate/store'
+import type { Change } from './documents.ts'
+import type { Metadata } from './metadata.ts'
 
 /** A topic's id is never reused, although its name can be. */
-export function shardOf({ topicId, partitionId }: Pick<Replication, 'topicId' | 'partitionId'>): string {
+export function shardOf({ topicId, partitionId }: Pick<ShardFollower, 'topicId' | 'partitionId'>): string {
   return `${topicId}-${partitionId}`
 }
 
@@ -23,15 +15,17 @@ export function urlOf({ brokers }: ControllerImage, brokerId: number): string {
   return `http://${endPoint.host}:${endPoint.port}`
 }
 
-/** Resolves when the follower has the documents on disk. */
+/** Resolves with the version of the follower's replica, once that has `change` on disk. */
 export async function replicate(
-  image: ControllerImage,
-  brokerId: number,
-  request: Omit<Replication, 'brokerEpoch'>,
-  signal: AbortSignal,
-): Promise<void> {
-  const body = JSON.stringify({ ...request, brokerEpoch: image.brokers.get(brokerId)?.brokerEpoch })
-  const response = await fetch(urlOf(image, brokerId), { method: 'POST', body, signal })
+  image: Image<Metadata>,
+  follower: ShardFollower,
+  change?: Change,
+): Promise<string> {
+  const body = JSON.stringify({ token: follower.token, change })
+  const timeout = AbortSignal.timeout(image.indexes.get(follower.topicName)?.maxLagMs ?? 0)
+  const signal = AbortSignal.any([follower.signal, timeout])
+  const response = await fetch(urlOf(image, follower.brokerId), { method: 'POST', body, signal })
   const text = await response.text()
   if (!response.ok) throw new Error(text)
+  return text
 }

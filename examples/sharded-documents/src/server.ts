@@ -2,11 +2,12 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage } from 'node:http'
 import { json, text } from 'node:stream/consumers'
 import { crc32 } from 'node:zlib'
-import { openBroker } from '@quorate/broker'
+import { openShardServer } from '@quorate/broker'
 import { openStore } from '@quorate/store'
-import { Documents } from './documents.ts'
+import { z } from 'zod'
+import { Change, Documents } from './documents.ts'
 import { metadata, peers, sessionTimeoutMs } from './metadata.ts'
-import { Replication, shardOf, urlOf } from './peers.ts'
+import { shardOf, urlOf } from './peers.ts'
 import { Shards } from './shards.ts'
 
 const [id = NaN, port = NaN] = process.argv.slice(2).map(Number)
@@ -14,27 +15,29 @@ const maxDocumentBytes = 65_536
 
 await using documents = new Documents(`data-${id}`)
 await using store = await openStore(metadata, { peers })
-await using server = createServer()
+await using listener = createServer()
+await once(listener.listen(port, '127.0.0.1'), 'listening')
 const shards = new Shards(store, documents)
-await using broker = await openBroker({
+await using server = await openShardServer({
   store,
   id,
   sessionTimeoutMs,
   endPoints: [{ name: 'HTTP', host: '127.0.0.1', port }],
-  // The id lives with the data, so the controller can tell a new disk from a restart.
-  logDirs: [await documents.pinned('directory id', crypto.randomUUID())],
+  maxLagMs: 2_000,
+  label: { read: () => documents.readLabel(id), write: (label) => documents.writeLabel(label) },
   publishers: [shards],
-  isCaughtUp: (candidate) => shards.led.get(shardOf(candidate))?.isCaughtUp(candidate) ?? false,
+  copy: (follower, pauseWrites) => shards.copy(follower, pauseWrites),
 })
 
+const Replication = z.object({ token: z.string(), change: Change.optional() })
 type Reply = readonly [status: number, body?: string, headers?: Record<string, string>]
 
 async function serveLeader(request: IncomingMessage): Promise<Reply> {
-  const sent = Replication.parse(await json(request))
-  if (sent.brokerEpoch !== broker.brokerEpoch || sent.leaderEpoch !== shards.followed.get(shardOf(sent)))
-    return [409, 'the follower is in another epoch']
-  await documents.merge(shardOf(sent), sent.documents)
-  return [204]
+  const { token, change } = Replication.parse(await json(request))
+  return server.accept(token, async (partition) => {
+    if (change !== undefined) await documents.change(shardOf(partition), change)
+    return [200, (await documents.version(shardOf(partition))) ?? '']
+  })
 }
 
 async function serveClient(request: IncomingMessage): Promise<Reply> {
@@ -43,7 +46,7 @@ async function serveClient(request: IncomingMessage): Promise<Reply> {
   if (request.method === 'PUT' && !(size <= maxDocumentBytes))
     return [413, 'send a Content-Length of at most 64 KiB']
   const body = request.method === 'PUT' ? await text(request) : undefined
-  broker.throwIfNotServing()
+  server.broker.throwIfNotServing()
   const { image } = store
   const index = image.indexes.get(name)
   const [topic] = image.topics.where({ name })
@@ -52,23 +55,23 @@ async function serveClient(request: IncomingMessage): Promise<Reply> {
   if (partition.leader !== id)
     return [307, '', { location: `${urlOf(image, partition.leader)}${request.url}` }]
 
-  // A publisher that is failing can be behind the broker.
-  const leader = shards.led.get(shardOf(partition))
-  const local = broker.partitions.get(partition.topicId, partition.partitionId)
-  if (leader === undefined || leader.epoch !== local?.leaderEpoch) return [503, 'the leader is changing']
-  if (body !== undefined) return leader.write(documentId, body, AbortSignal.timeout(10_000)).then(() => [204])
+  const shard = shardOf(partition)
+  const signal = AbortSignal.timeout(10_000)
+  if (body !== undefined) {
+    await server.write(partition, { ...shards.put(shard, { id: documentId, text: body }), signal })
+    return [204]
+  }
   if (request.method !== 'GET') return [405]
-  const document = await documents.get(shardOf(partition), documentId)
+  const document = await server.read(partition, () => documents.get(shard, documentId), { signal })
   return document === undefined ? [404, 'no such document'] : [200, document.text]
 }
 
-server.on('request', (request, response) => {
+listener.on('request', (request, response) => {
   void (request.method === 'POST' ? serveLeader(request) : serveClient(request))
     .catch((error: unknown): Reply => [503, String(error)])
     .then(([status, body, headers]) => response.writeHead(status, headers).end(body))
 })
-await once(server.listen(port, '127.0.0.1'), 'listening')
-await broker.ready()
+await server.broker.ready()
 console.log(`server ${id} runs`)
-const failed = broker.failed.then((error) => Promise.reject(error))
+const failed = server.broker.failed.then((error) => Promise.reject(error))
 await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT'), failed])

@@ -1,56 +1,69 @@
-import type { DeltaPublisher, LocalChanges } from '@quorate/broker'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { DeltaPublisher, LocalChanges, ShardFollower, ShardWrite } from '@quorate/broker'
 import type { Store } from '@quorate/store'
-import type { Documents } from './documents.ts'
-import { Leader } from './leader.ts'
+import type { Change, Document, Documents } from './documents.ts'
 import type { Metadata } from './metadata.ts'
-import { shardOf } from './peers.ts'
+import { replicate, shardOf } from './peers.ts'
 
-/** Keeps the local shards and their roles as the metadata says. Every step can be repeated. */
+/** Writes, copies and deletes the local shards. The shard server decides when. */
 export class Shards implements DeltaPublisher<Metadata> {
   readonly name = 'shards'
-  readonly led = new Map<string, Leader>()
-  /** The leader epoch of each followed shard. */
-  readonly followed = new Map<string, number>()
   readonly #store: Store<Metadata>
   readonly #documents: Documents
+  /** The ids that were written during each running copy. */
+  readonly #copies = new Set<{ readonly shard: string; readonly written: Set<string> }>()
 
   constructor(store: Store<Metadata>, documents: Documents) {
     this.#store = store
     this.#documents = documents
   }
 
-  async publish({
-    image,
-    reset,
-    deletes,
-    leaders,
-    followers,
-    isrChanges,
-  }: LocalChanges<Metadata>): Promise<void> {
-    // Other or older metadata would have this server delete shards that exist nowhere else.
-    const origin = `${image.clusterId}@${this.#store.restoredAt}`
-    if ((await this.#documents.pinned('origin', origin)) !== origin)
-      throw new Error('this disk belongs to another cluster, or the metadata has been restored')
-
-    for (const shard of [...deletes, ...followers].map(shardOf)) this.#leave(shard)
-    for (const partition of followers) this.followed.set(shardOf(partition), partition.leaderEpoch)
-    for (const partition of leaders) {
-      const shard = shardOf(partition)
-      // A repeated call must not forget the leader's promises.
-      if (this.led.get(shard)?.epoch === partition.leaderEpoch) continue
-      this.#leave(shard)
-      this.led.set(shard, new Leader(this.#store, this.#documents, partition))
-    }
-    for (const partition of [...leaders, ...isrChanges]) this.led.get(shardOf(partition))?.update(partition)
-
+  async publish({ reset, deletes, leaders, followers }: LocalChanges<Metadata>): Promise<void> {
+    const assigned = new Set([...leaders, ...followers].map(shardOf))
     // After a start, the disk may have shards that moved away while this server was down.
     for await (const shard of reset ? this.#documents.shards() : deletes.map(shardOf))
-      if (!this.led.has(shard) && !this.followed.has(shard)) await this.#documents.delete(shard)
+      if (!assigned.has(shard)) await this.#documents.delete(shard)
   }
 
-  #leave(shard: string): void {
-    this.led.get(shard)?.resign()
-    this.led.delete(shard)
-    this.followed.delete(shard)
+  put(shard: string, document: Document): ShardWrite<void> {
+    const change = { documents: [document], version: crypto.randomUUID() }
+    return {
+      apply: async () => {
+        await this.#documents.change(shard, change)
+        for (const copy of this.#copies) if (copy.shard === shard) copy.written.add(document.id)
+      },
+      send: (follower) => replicate(this.#store.image, follower, change),
+    }
+  }
+
+  /**
+   * Each page replaces its range of ids in one step. The follower therefore never has less than it had acknowledged, and it
+   * loses the documents that only an earlier leader's interrupted write gave it.
+   */
+  async copy(follower: ShardFollower, pauseWrites: () => Promise<void>): Promise<void> {
+    const shard = shardOf(follower)
+    const send = (change?: Change): Promise<string> => replicate(this.#store.image, follower, change)
+    const copy = { shard, written: new Set<string>() }
+    this.#copies.add(copy)
+    try {
+      // After most elections, the replicas are equal already.
+      if ((await send()) !== (await this.#documents.version(shard))) {
+        console.log(`copying ${shard} to ${follower.brokerId}`)
+        for (let after: string | undefined = ''; after !== undefined;) {
+          const documents: Document[] = await this.#documents.page(shard, after)
+          await send({ documents, after })
+          await sleep(this.#store.image.indexes.get(follower.topicName)?.copyPauseMs)
+          after = documents.at(-1)?.id
+        }
+      }
+      await pauseWrites()
+      const written = await Promise.all(Array.from(copy.written, (id) => this.#documents.get(shard, id)))
+      await send({
+        documents: written.flatMap((one) => one ?? []),
+        version: await this.#documents.version(shard),
+      })
+    } finally {
+      this.#copies.delete(copy)
+    }
   }
 }

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { rm } from 'node:fs/promises'
+import { rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -15,7 +15,8 @@ import { metadata } from '../src/metadata.ts'
 const source = (name: string) => join(import.meta.dirname, '..', 'src', `${name}.ts`)
 
 /** Three controllers and the servers 11 to 13 as processes, with the index `books` of two shards. */
-export async function openCluster(t: Test, execArgv: string[] = []) {
+export async function openCluster(t: Test, replicas = 2) {
+  const execArgv = ['--import', join(import.meta.dirname, 'isolation.ts')]
   const controllers = [await freeAddress(), await freeAddress(), await freeAddress()]
   const place = { cwd: t.testdir(), env: { ...process.env, CONTROLLERS: controllers.join() } }
   const children = new Map<number, ChildProcess>()
@@ -52,7 +53,7 @@ export async function openCluster(t: Test, execArgv: string[] = []) {
   await store.execute.createIndex({
     name: 'books',
     shards: 2,
-    replicas: 2,
+    replicas,
     maxLagMs: 1_000,
     copyPauseMs: 100,
   })
@@ -82,6 +83,9 @@ export async function openCluster(t: Test, execArgv: string[] = []) {
     shards,
     servers: () => [...addresses.keys()],
     wipe: (id: number) => rm(join(place.cwd, `data-${id}`), { recursive: true }),
+    moveDisk: (from: number, to: number) =>
+      rename(join(place.cwd, `data-${from}`), join(place.cwd, `data-${to}`)),
+    isolate: (id: number) => writeFile(join(place.cwd, 'isolated'), addresses.get(id)!.split(':')[1]!),
     admin: async (...args: string[]) =>
       (await promisify(execFile)(process.execPath, [source('admin'), ...args], place)).stdout,
     move: async (partitionIndex: number, replicas: number[] | null) => {

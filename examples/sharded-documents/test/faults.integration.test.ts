@@ -1,4 +1,3 @@
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t from 'tap'
@@ -59,7 +58,7 @@ for (let round = 1; round <= rounds; round++)
 
       await healed()
       const lagging = shards()[0]!.isr.find((id) => id !== shards()[0]!.leader)!
-      const removed = cluster.printed(`${lagging} lags in ${shardOf(shards()[0]!)}`)
+      const removed = cluster.printed(`${lagging} lags in books-0`)
       cluster.children.get(lagging)!.kill('SIGSTOP')
       const blocked = Array.from({ length: 16 }, (_, id) => cluster.write(`blocked-${id}`))
       await removed
@@ -92,20 +91,22 @@ for (let round = 1; round <= rounds; round++)
   )
 
 t.test(
-  'without isCaughtUp, a move loses documents; a server refuses a new cluster',
+  'a leader that reaches no follower hands over; a server refuses another id and a new cluster',
   { timeout },
   async (t) => {
-    const cluster = await openCluster(t, ['--import', join(import.meta.dirname, 'without-is-caught-up.ts')])
-    for (let id = 0; id < 40; id++) await cluster.write(`first-${id}`)
+    const cluster = await openCluster(t, 3)
+    for (let id = 0; id < 10; id++) await cluster.write(`first-${id}`)
+    const { leader } = cluster.shards()[0]!
+    await cluster.isolate(leader)
+    for (let id = 0; id < 10; id++) await cluster.write(`later-${id}`)
+    t.not(cluster.shards()[0]!.leader, leader)
     t.same(await cluster.lost(), [])
-    const target = cluster.servers().find((id) => !cluster.shards()[0]!.replicas.includes(id))
-    await cluster.admin('move', 'books', '0', String(target))
-    await cluster.healed()
-    t.not((await cluster.lost()).length, 0)
 
     await cluster.store.close()
     for (const id of [11, 12, 13, 1, 2, 3]) await cluster.stop(id)
     for (const id of [1, 2, 3]) await cluster.wipe(id)
+    await cluster.moveDisk(12, 16)
+    await t.resolves(cluster.start(16, 'this disk belongs to server 12'))
     // A controller outlasts a late start of the others.
     await cluster.start(1, 'retrying')
     await Promise.all([cluster.printed('controller 1 runs'), cluster.start(2), cluster.start(3)])
