@@ -141,7 +141,7 @@ export class LocalShards implements DeltaPublisher {
     this.#shards.delete(key)
     this.#unopened.delete(shard)
     shard.leader?.close()
-    const idle = shard.lock.idle().then(() => this.#leaving.delete(idle))
+    const idle: Promise<unknown> = shard.lock.idle().then(() => this.#leaving.delete(idle))
     this.#leaving.add(idle)
   }
 

@@ -27,7 +27,10 @@ export async function simulate(seed: number): Promise<number> {
   }
   const until = async (what: string, isDone: () => boolean) => {
     for (const dueMs = clock.now() + 60_000; !isDone(); await pass(100))
-      assert(clock.now() < dueMs, `stall: ${what}`)
+      assert(
+        clock.now() < dueMs,
+        `stall: ${what}\n${JSON.stringify([system.partitions, cluster.brokers.map(({ id, state }) => [id, state])])}`,
+      )
   }
 
   /** The longest value of each counter that a client has got. */
@@ -125,6 +128,21 @@ export async function simulate(seed: number): Promise<number> {
       isolated.add(id)
       await pass(500)
     },
+    async moveAwayAndBack(id, shard) {
+      const { replicas } = system.partitions[shard]!
+      if (!system.isHealed || !mayLose || replicas.length < 3 || !replicas.includes(id)) return
+      slow.add(id)
+      await clock.settle(
+        watched(
+          system.move(
+            shard,
+            replicas.filter((other) => other !== id),
+          ),
+        ),
+      )
+      await pass(50)
+      await clock.settle(watched(system.move(shard, [...replicas])))
+    },
     failOver: () => cluster.controllerIds.length > 1 && cluster.failOver(),
     suspend(id, shard) {
       const { broker } = servers.get(id)!
@@ -155,6 +173,10 @@ export async function simulate(seed: number): Promise<number> {
     },
     /** An operator unregisters a server, and starts its disk under another id by mistake. */
     async misplaceDisk(id) {
+      // The controller does not trust the data of a server that has been unregistered.
+      if (!mayLose) return
+      mayLose = false
+      isLossKnown = () => servers.get(id)?.broker.serving === true
       await system.kill(id)
       await clock.settle(watched(cluster.process(1).store.attempt.unregisterBroker({ brokerId: id })))
       disks.set(19, disks.get(id)!)
@@ -179,6 +201,9 @@ export async function simulate(seed: number): Promise<number> {
     lateShare = 0
     await repair()
     await pass(3_000)
+    for (const { partitionId, replicas, removingReplicas } of system.partitions)
+      if (replicas.length - removingReplicas.length < 3)
+        await clock.settle(system.move(partitionId, someServers()))
     await until('the ISRs do not fill', () => system.isHealed)
 
     isolated.add(random.pick(ids))

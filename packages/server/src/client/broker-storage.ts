@@ -1,6 +1,6 @@
 import { errorCode, systemClock as clock, systemRandom as random } from '@quorate/base'
 import type { ReplicasHealth, storageApis } from '@quorate/broker'
-import { addressOfEndPoint } from '@quorate/controller/internal'
+import { addressOfEndPoint, isrConfirmation } from '@quorate/controller/internal'
 import { type Api, rpcClient } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import type { ClusterAccess } from './cluster-access.ts'
@@ -10,7 +10,12 @@ import type { Answer } from './pages.ts'
 export type BrokerAddress = Pick<
   Answer<'describeCluster'>['brokers'][number],
   'brokerId' | 'endPoints' | 'fenced'
->
+> & { readonly features?: readonly { readonly name: string }[] }
+
+/** Whether a broker has `isCaughtUp`. Its end points then speak the application's protocol. */
+export function isApplication({ features = [] }: BrokerAddress): boolean {
+  return features.some(({ name }) => name === isrConfirmation.name)
+}
 
 /** Short, so that `describe` stays usable while a broker hangs. */
 const healthTimeoutMs = 2_000
@@ -35,7 +40,7 @@ export async function storageOf(
   access: ClusterAccess,
   broker: BrokerAddress,
 ): Promise<{ readonly storage?: ReplicasHealth; readonly storageFailure?: string }> {
-  if (broker.fenced || broker.endPoints.length === 0) return {}
+  if (broker.fenced || broker.endPoints.length === 0 || isApplication(broker)) return {}
   try {
     const { brokerId, ...storage } = await askBroker(
       access,

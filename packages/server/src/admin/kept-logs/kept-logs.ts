@@ -1,6 +1,6 @@
 import { errorCode } from '@quorate/base'
 import { z } from 'zod'
-import { askBroker, type BrokerAddress } from '../../client/broker-storage.ts'
+import { askBroker, type BrokerAddress, isApplication } from '../../client/broker-storage.ts'
 import { describeTopics } from '../../client/pages.ts'
 import { ServerError } from '../../errors.ts'
 import { renderTable } from '../../render/table.ts'
@@ -55,7 +55,7 @@ export async function findKeptLogs(
       return []
     }
   }
-  const all = (await Promise.all(brokers.map(ask))).flat()
+  const all = (await Promise.all(brokers.filter((broker) => !isApplication(broker)).map(ask))).flat()
   const logs = all.filter(({ topicId }) => topicIds.length === 0 || topicIds.includes(topicId))
   const missing = topicIds.find((id) => !logs.some(({ topicId }) => topicId === id))
   if (missing !== undefined)

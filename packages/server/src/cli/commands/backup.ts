@@ -7,7 +7,7 @@ import { followCluster } from '../../client/follow-cluster.ts'
 import { ServerError } from '../../errors.ts'
 import { numberFrom, withBootstrap, withClient } from '../cluster-command.ts'
 import type { Terminal } from '../terminal.ts'
-import { restoreCommand, type RestoreCommand } from './restore.ts'
+import { adviseStore, restoreCommand, type RestoreCommand } from './restore.ts'
 
 interface BackupCommand extends Partial<ConnectionOptions> {
   readonly verify?: true
@@ -44,13 +44,17 @@ async function backupCommand(file: string, options: BackupCommand, terminal: Ter
   const { signal } = terminal
   const { bootstrap } = options
   if (options.verify) {
-    const info = await verifyBackup(file, { definition: controller, signal })
+    const info = await verifyBackup(file, { definition: controller, signal }).catch(
+      adviseStore('run quorate store verify'),
+    )
     return terminal.print(`verified ${file}: ${describe(info)}`)
   }
   if (options.export !== undefined) {
     if (await isSameFile(file, options.export))
       throw new ServerError('USAGE', 'the export would overwrite the backup', 'Give --export another file')
-    const { lines } = await exportBackup(controller, file, options.export, { signal })
+    const { lines } = await exportBackup(controller, file, options.export, { signal }).catch(
+      adviseStore('call exportBackup with its definition'),
+    )
     return terminal.print(`exported ${lines} rows to ${options.export}`)
   }
   if (bootstrap === undefined)

@@ -1,5 +1,5 @@
 import { controller } from '@quorate/controller'
-import { restoreStore, verifyBackup } from '@quorate/store'
+import { restoreStore, StoreError, verifyBackup } from '@quorate/store'
 import { memoryNetwork } from '@quorate/transport-memory'
 import { loadConfig } from '../../config/load-config.ts'
 import { formatDirectory } from '../../directory/format-directory.ts'
@@ -32,7 +32,9 @@ export async function restoreCommand(
       'Pass the config file of a node that has the role controller and is listed in "controllers"'
     throw new ServerError('USAGE', `node ${id} is not a controller`, action)
   }
-  const { clusterId, offset } = await verifyBackup(file, { definition: controller, signal })
+  const { clusterId, offset } = await verifyBackup(file, { definition: controller, signal }).catch(
+    adviseStore('run quorate store restore'),
+  )
   if (clusterId === undefined || clusterId !== (config.clusterId ?? clusterId)) {
     throw new ServerError(
       'CLUSTER_ID_INVALID',
@@ -59,4 +61,13 @@ export async function restoreCommand(
   terminal.print(
     "  to keep the messages, move each broker's old partitions directory into its new data directory",
   )
+}
+
+/** For `catch`: the controller's definition cannot read a backup that also has an application's records. */
+export function adviseStore(remedy: string): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof StoreError) || error.code !== 'STORE_DEFINITION_CHANGED') throw error
+    const message = `the backup has other records than the controller's; for an application's store, ${remedy} (${error.message})`
+    throw new StoreError(error.code, message, error.details)
+  }
 }

@@ -1,6 +1,6 @@
-import type { Definition, Image, Memory } from '../schema/definition/parts.ts'
-import type { Any } from '../schema/definition/any.ts'
-import type { Trouble } from './problem.ts'
+import type { Definition, Image, Memory } from '../../schema/definition/parts.ts'
+import type { Any } from '../../schema/definition/any.ts'
+import type { Trouble } from '../../problems/problem.ts'
 
 /** What a {@link HealthCheck} may read. */
 export interface HealthView<D extends Definition = Definition> {
