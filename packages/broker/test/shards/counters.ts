@@ -75,7 +75,7 @@ export class Counters {
     this.disks.set(id, disk)
     const { counters } = disk
     await this.cluster.start(id, {
-      open: async ({ logDirs: _, ...options }) => {
+      open: async ({ logDirs: _logDirs, ...options }) => {
         const server = await openShardServer({
           ...options,
           logger: silentLogger,

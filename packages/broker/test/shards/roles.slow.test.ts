@@ -14,7 +14,10 @@ function faulty(fault: 'throws' | 'hangs') {
     if (ended !== undefined) await raceSignal(ended.promise, signal)
   }
   const begin = () => void (ended = Promise.withResolvers())
-  const end = () => (ended = void ended!.resolve())
+  const end = () => {
+    ended!.resolve()
+    ended = undefined
+  }
   return { name: 'faulty', publish: call, read: call, begin, end }
 }
 
