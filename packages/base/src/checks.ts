@@ -26,9 +26,16 @@ export function checked<Value>(check: Check<Value>, given: unknown, refuse: (fla
   return value
 }
 
-/** Validates the options of `factory`. @throws TypeError that lists all problems */
+/** The lists of flaws that concern options. */
+const ofOptions = new WeakSet<string[]>()
+
+/** Validates the options of `factory`. No text is quoted, because a misplaced one may be a secret. @throws TypeError that lists all problems */
 export function checkedOptions<Value>(factory: string, check: Check<Value>, given: unknown): Value {
-  return checked(check, given, (flaws) => new TypeError(`${factory}: invalid options: ${flaws}`))
+  const checkOptions: Check<Value> = (options, path, flaws) => {
+    ofOptions.add(flaws)
+    return check(options, path, flaws)
+  }
+  return checked(checkOptions, given, (flaws) => new TypeError(`${factory}: invalid options: ${flaws}`))
 }
 
 /** Adds the condition `isValid` to `check`. `flaw` follows the value's path in the message. */
@@ -48,7 +55,7 @@ export function refined<Value>(
 /** A value for which `isValid` holds. `expected` completes the sentence "it must be ...". */
 export function matching<Value>(expected: string, isValid: (given: unknown) => boolean): Check<Value> {
   return (given, path, flaws) => {
-    if (!isValid(given)) flaws.push(`${path || 'it'} must be ${expected}, not ${show(given)}`)
+    if (!isValid(given)) flaws.push(`${path || 'it'} must be ${expected}, not ${showGiven(given, flaws)}`)
     return given as Value
   }
 }
@@ -122,7 +129,7 @@ export function fields<const Shape extends Readonly<Record<string, Check<unknown
   return (given, path, flaws) => {
     const value: Record<string, unknown> = {}
     if (!isObject(given)) {
-      flaws.push(`${path || 'it'} must be an object, not ${show(given)}`)
+      flaws.push(`${path || 'it'} must be an object, not ${showGiven(given, flaws)}`)
       return value as CheckedFields<Shape>
     }
     for (const [name, check] of Object.entries(shape)) {
@@ -154,7 +161,7 @@ export function record<Value>(
   return (given, path, flaws) => {
     const entries = isObject(given) ? Object.entries(given) : []
     if (!isObject(given) || entries.length > max)
-      flaws.push(`${path || 'it'} must be an object of up to ${max} entries, not ${show(given)}`)
+      flaws.push(`${path || 'it'} must be an object of up to ${max} entries, not ${showGiven(given, flaws)}`)
     return Object.fromEntries(
       entries.map(([name, each]) => [
         key(name, `a key of ${path}`, flaws),
@@ -170,7 +177,7 @@ export function list<Item>(item: Check<Item>, { min = 0, max = Infinity } = {}):
     if (Array.isArray(given) && given.length >= min && given.length <= max)
       return given.map((each, index) => item(each, `${path}[${index}]`, flaws))
     const length = max === Infinity ? `${min} or more` : `${min} to ${max}`
-    const found = Array.isArray(given) ? `${given.length}` : show(given)
+    const found = Array.isArray(given) ? `${given.length}` : showGiven(given, flaws)
     flaws.push(`${path || 'it'} must be an array of ${length} items, not ${found}`)
     return []
   }
@@ -189,6 +196,13 @@ export function tuple<const Items extends readonly Check<unknown>[]>(
 
 function isObject(given: unknown): given is Readonly<Record<string, unknown>> {
   return typeof given === 'object' && given !== null
+}
+
+function showGiven(given: unknown, flaws: string[]): string {
+  if (ArrayBuffer.isView(given)) return `${given.byteLength} bytes`
+  if (!ofOptions.has(flaws)) return show(given)
+  if (typeof given === 'string' && given !== '') return 'the given string'
+  return isObject(given) && !Array.isArray(given) ? 'the given object' : show(given)
 }
 
 function show(value: unknown): string {

@@ -1,5 +1,7 @@
 import {
+  type Check,
   checkedOptions,
+  childLogger,
   fields,
   flag,
   integer,
@@ -7,9 +9,11 @@ import {
   matching,
   optional,
   text,
+  warningLogger,
   withDefault,
 } from '@quorate/base'
 import { type Ordering, sharedOrdering, type SharedOrderingOptions } from '@quorate/store'
+import { redact } from '@quorate/base/internal'
 import { type EtcdAccess, EtcdClient } from './client.ts'
 import { EtcdLog } from './etcd-log.ts'
 
@@ -34,6 +38,13 @@ export interface EtcdOptions extends EtcdAccess, SharedOrderingOptions {
 
 const pem = matching<string | Buffer>('PEM', (given) => typeof given === 'string' || Buffer.isBuffer(given))
 
+/** The standard checks quote a number. */
+const password: Check<string> = (given, path, flaws) => {
+  if (typeof given === 'string') return text(1_024)(given, path, flaws)
+  flaws.push(`${path} must be a string`)
+  return ''
+}
+
 const optionsCheck = fields({
   name: matching<string>(
     'a name of 1 to 50 letters, digits, -, _ and .',
@@ -41,7 +52,7 @@ const optionsCheck = fields({
   ),
   endpoints: list(text(255), { min: 1, max: 100 }),
   tls: optional(fields({ ca: optional(pem), cert: optional(pem), key: optional(pem) })),
-  user: optional(fields({ name: text(255), password: text(1_024) })),
+  user: optional(fields({ name: text(255), password })),
   compaction: withDefault(flag, false),
   maxRequestBytes: withDefault(integer(262_144), 1_572_864),
   requestTimeoutMs: withDefault(integer(100, 600_000), 3_000),
@@ -58,7 +69,9 @@ export function etcd(options: EtcdOptions): Ordering {
   const { name, endpoints, tls, user, compaction, maxRequestBytes, requestTimeoutMs, ...shared } = options
   const given = { name, endpoints, tls, user, compaction, maxRequestBytes, requestTimeoutMs }
   const checked = checkedOptions('etcd', optionsCheck, given)
-  const client = new EtcdClient(checked, checked.requestTimeoutMs)
+  // gRPC cannot dial an endpoint with a login, and quotes it in its errors.
+  const access = { ...checked, endpoints: checked.endpoints.map(redact) }
+  const client = new EtcdClient(access, checked.requestTimeoutMs)
   const log = new EtcdLog({
     client,
     name,
@@ -66,5 +79,22 @@ export function etcd(options: EtcdOptions): Ordering {
     maxRequestBytes: checked.maxRequestBytes,
     random: shared.random,
   })
-  return sharedOrdering(log, shared)
+  const ordering = sharedOrdering(log, shared)
+  warnOfIgnoredTls(options)
+  return ordering
+}
+
+/** The names of `tcp({ tls })`, with their equivalents here. */
+const tlsNames = { authorities: 'ca', credentials: 'ca', certificate: 'cert' } as const
+
+function warnOfIgnoredTls({
+  name,
+  tls = {},
+  logger = warningLogger(['STORE_OPTION_IGNORED']),
+}: EtcdOptions): void {
+  for (const [ignored, used] of Object.entries(tlsNames)) {
+    if (!Reflect.get(tls, ignored) || tls[used] !== undefined) continue
+    const message = `the etcd backend of '${name}' ignores \`tls.${ignored}\`; pass PEM text as \`tls.ca\`, \`tls.cert\` and \`tls.key\``
+    childLogger(logger).warn({ code: 'STORE_OPTION_IGNORED', option: `tls.${ignored}` }, message)
+  }
 }

@@ -8,6 +8,7 @@ import { secureListener } from './tls/secure-listener.ts'
 /** Accepts the sockets of one listener, within its limits and over TLS if configured. */
 export class Acceptor {
   readonly #settings: ServerSettings
+  readonly #onLimit: (fields: object) => void
   readonly #secure: ((socket: Socket) => void) | undefined
   /** Every socket, including those in their TLS handshake. */
   readonly #sockets = new Set<Socket>()
@@ -15,7 +16,9 @@ export class Acceptor {
   readonly #connections = new AcceptedConnections()
   #closed = false
 
-  constructor(settings: ServerSettings) {
+  /** @param onLimit - a connection was closed because its address has too many */
+  constructor(settings: ServerSettings, onLimit: (fields: object) => void) {
+    this.#onLimit = onLimit
     this.#settings = settings
     const { tls, logger, handshakeTimeoutMs } = settings.options
     this.#secure =
@@ -36,9 +39,7 @@ export class Acceptor {
     const count = this.#countByAddress.get(remoteAddress ?? '') ?? 0
     if (remoteAddress === undefined || count >= maxConnectionsPerAddress) {
       // A socket without an address is already closed.
-      if (remoteAddress !== undefined) {
-        logger.warn({ remoteAddress, maxConnectionsPerAddress }, 'a connection over the limit was closed')
-      }
+      if (remoteAddress !== undefined) this.#onLimit({ remoteAddress, maxConnectionsPerAddress })
       socket.destroy()
       return
     }

@@ -1,5 +1,6 @@
 import { TransportError } from '@quorate/transport'
 import type { Address } from '@quorate/transport'
+import { redact } from '@quorate/base/internal'
 
 /** The two parts of a TCP address. */
 export interface HostAndPort {
@@ -16,7 +17,7 @@ export function parseAddress(address: Address): HostAndPort {
   if (host === undefined || port > 65_535) {
     throw new TransportError(
       'TRANSPORT_ADDRESS_INVALID',
-      `"${address}" is not host:port with a port of at most 65535, IPv6 in brackets`,
+      `"${redact(String(address))}" is not host:port with a port of at most 65535, IPv6 in brackets`,
     )
   }
   return { host, port }

@@ -24,9 +24,10 @@ export function connectError(address: Address, reason: Error): Error {
   if (code.startsWith('ERR_SSL_')) {
     return new TransportError('TRANSPORT_PROTOCOL', `${address} does not speak TLS 1.3`, { cause })
   }
-  const why = isInstance(cause, Error)
-    ? cause.message
-    : 'it closed the connection immediately. It may require TLS or another certificate, or have too many connections'
+  const why =
+    isInstance(cause, Error) && code !== 'ECONNRESET' && code !== 'EPIPE'
+      ? cause.message
+      : 'it closed the connection immediately. It may require TLS or another certificate, or have too many connections'
   return new TransportError('TRANSPORT_UNREACHABLE', `cannot connect to ${address}: ${why}`, { cause })
 }
 

@@ -12,7 +12,7 @@ const readAheadBytes = 16 * 1024
 /** Listens at `address`. @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
 export async function openListener(address: Address, settings: ServerSettings): Promise<Listener> {
   const { host, port } = parseAddress(address)
-  const acceptor = new Acceptor(settings)
+  const acceptor = new Acceptor(settings, (fields) => warnOfLimit('maxConnectionsPerAddress', fields))
   const server = createServer({ highWaterMark: readAheadBytes }, (socket) => acceptor.admit(socket))
   const { logger, maxConnections } = settings.options
   server.maxConnections = maxConnections
@@ -20,9 +20,14 @@ export async function openListener(address: Address, settings: ServerSettings): 
     throw listenError(address, error)
   })
   server.on('error', (err) => logger.error({ err, address }, 'the listener cannot accept connections'))
-  server.on('drop', (peer) => logger.warn({ peer, maxConnections }, 'a connection over the limit was closed'))
-  const chosen = server.address() as AddressInfo
-  return new TcpListener(server, formatAddress({ host, port: chosen.port }), acceptor)
+  const chosen = formatAddress({ host, port: (server.address() as AddressInfo).port })
+  const warnOfLimit = (limit: string, fields: object): void =>
+    logger.warn(
+      { code: 'TRANSPORT_LISTENER_FULL', address: chosen, ...fields },
+      `a connection over the limit was closed: ${chosen} has reached ${limit}. Close unused clients, give clients their own listener, or raise the limit`,
+    )
+  server.on('drop', (peer) => warnOfLimit('maxConnections', { peer, maxConnections }))
+  return new TcpListener(server, chosen, acceptor)
 }
 
 class TcpListener implements Listener {

@@ -29,7 +29,7 @@ export interface TcpOptions {
   readonly tls?: TlsOptions
   /** Used for timeouts. @default systemClock */
   readonly clock?: Clock
-  /** Receives rejected peers and broken connections, each kind at most once a minute. @default silentLogger */
+  /** Receives rejected peers and broken connections, each kind at most once a minute. @default warnings that have a code are emitted as process warnings */
   readonly logger?: Logger
   /** Maximum size of a request or response frame, without its header. @default 16_777_216 */
   readonly maxFrameBytes?: number

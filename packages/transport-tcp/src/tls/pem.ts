@@ -64,6 +64,26 @@ function endOfPath(
   return byEnd(ends).slice(-1)
 }
 
+/** Whether one of `authorities` has issued the first certificate of `chain`, directly or through the others, which prove nothing by themselves. */
+export function isFromAuthorities(
+  chain: readonly X509Certificate[],
+  authorities: readonly X509Certificate[],
+  nowMs: number,
+): boolean {
+  const isCurrent = (certificate: X509Certificate): boolean => {
+    const { fromMs, untilMs } = validityOf(certificate)
+    return fromMs <= nowMs && nowMs <= untilMs
+  }
+  const trusted = authorities.filter(isCurrent)
+  const intermediates = chain.filter((each) => each.ca && isCurrent(each))
+  const reached = new Set(chain.slice(0, 1))
+  for (const certificate of reached) {
+    if (trusted.some((each) => each.raw.equals(certificate.raw) || hasIssued(each, certificate))) return true
+    for (const each of intermediates) if (hasIssued(each, certificate)) reached.add(each)
+  }
+  return false
+}
+
 function isFromRoot(certificate: X509Certificate, authorities: readonly X509Certificate[]): boolean {
   return authorities.some((each) => hasIssued(each, certificate) && each.checkIssued(each))
 }
@@ -72,7 +92,7 @@ function hasIssued(authority: X509Certificate, certificate: X509Certificate): bo
   return certificate.checkIssued(authority) && certificate.verify(authority.publicKey)
 }
 
-function certificatesIn(text: string = ''): X509Certificate[] {
+export function certificatesIn(text: string = ''): X509Certificate[] {
   return (text.match(certificateBlock) ?? []).map((block) => new X509Certificate(block))
 }
 

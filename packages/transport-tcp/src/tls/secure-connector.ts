@@ -10,15 +10,20 @@ import { type Address, type PeerIdentity, TransportError } from '@quorate/transp
 import { contextOptions, type NewestCredentials, type TlsCredentials } from './credentials.ts'
 import { peerIdentity } from './identity.ts'
 import type { ResolvedTlsOptions } from './options.ts'
+import type { Logger } from '@quorate/base'
+import { formatAddress } from '../address.ts'
 
 /** Opens TLS connections. The server's certificate must come from a trusted authority and match the dialled name. */
 export class SecureConnector {
   readonly #serverName: string | undefined
   readonly #minVersion: ResolvedTlsOptions['minVersion']
   readonly #newest: NewestCredentials
+  readonly #logger: Logger
+  #hasWarned = false
   #made: { readonly of: TlsCredentials; readonly context: SecureContext } | undefined
 
-  constructor({ serverName, minVersion }: ResolvedTlsOptions, newest: NewestCredentials) {
+  constructor({ serverName, minVersion }: ResolvedTlsOptions, newest: NewestCredentials, logger: Logger) {
+    this.#logger = logger
     this.#serverName = serverName
     this.#minVersion = minVersion
     this.#newest = newest
@@ -27,6 +32,12 @@ export class SecureConnector {
   /** Starts connecting. The socket emits `secureConnect` once the server is authenticated. */
   connect(target: TcpNetConnectOpts): TLSSocket {
     const name = this.#serverName ?? target.host ?? ''
+    if (!this.#hasWarned && process.env['NODE_TLS_REJECT_UNAUTHORIZED'] === '0') {
+      this.#hasWarned = true
+      const address = formatAddress({ host: target.host ?? '', port: target.port })
+      const message = `NODE_TLS_REJECT_UNAUTHORIZED=0 disables the check of certificates, so any host can pose as ${address} or another node; unset it, and set \`authorities\``
+      this.#logger.warn({ code: 'TRANSPORT_TLS_UNVERIFIED', address }, message)
+    }
     return connect({
       ...target,
       secureContext: this.#context(),

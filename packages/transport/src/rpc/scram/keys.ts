@@ -26,6 +26,8 @@ export async function saltPassword(
   password: string,
   { salt, iterations }: Pick<ScramCredential, 'salt' | 'iterations'>,
 ): Promise<Uint8Array> {
+  // The error of Node.js would quote it.
+  if (['number', 'bigint'].includes(typeof password)) throw new TypeError('the password must be a string')
   const hash = scramHashes[mechanism]
   return derive(password, salt, iterations, hash === 'sha256' ? 32 : 64, hash)
 }
