@@ -2,6 +2,7 @@ import { errorCode, limitRepeats, type Logger, systemClock } from '@quorate/base
 import type { StoreMonitor } from '@quorate/store'
 import { type MonitoredStore, type MonitorPort, monitorPort } from '@quorate/store/internal'
 import { z } from 'zod'
+import { tlsTraitsOf } from '@quorate/base/internal'
 import type { HttpSecurity } from './http/access.ts'
 import type { HttpOptions } from './http/options.ts'
 import { notRunning, type Served, serveRoutes } from './http/routes.ts'
@@ -98,7 +99,7 @@ export async function openMonitor(given: MonitorOptions): Promise<Monitor> {
     const pagesOf = (closing: AbortSignal) => storePages({ store, isLocal: listener.isLoopback, closing })
     const own: Watched = (watched = {
       store,
-      security: requiredSecurity(store, options),
+      security: requiredSecurity(store, options, listener.address),
       webConsole: options.console === false ? undefined : new LiveConsole(pagesOf, systemClock, logger),
       isOpen: true,
       hasFailed: false,
@@ -120,7 +121,11 @@ export async function openMonitor(given: MonitorOptions): Promise<Monitor> {
   }
 }
 
-function requiredSecurity(store: MonitoredStore, { tls }: HttpOptions): HttpSecurity | undefined {
+function requiredSecurity(
+  store: MonitoredStore,
+  { tls }: HttpOptions,
+  address: string,
+): HttpSecurity | undefined {
   if (tls === undefined && store.authorization === undefined) return undefined
   const security = securityOf(store)
   const credentials = typeof tls?.credentials === 'function' ? tls.credentials() : tls?.credentials
@@ -135,5 +140,28 @@ function requiredSecurity(store: MonitoredStore, { tls }: HttpOptions): HttpSecu
       { code: 'STORE_MONITOR_LOCKED' },
       `/metrics and the console refuse every client: ${lack}`,
     )
+  const unchecked = store.listeners.find(
+    ({ authentication, transport }) => authentication?.identify && tlsTraitsOf(transport) === undefined,
+  )
+  if (
+    unchecked &&
+    credentials?.authorities !== undefined &&
+    store.listeners.some((each) => each.isForClients)
+  )
+    store.logger.warn(
+      { code: 'STORE_MONITOR_UNCHECKED', address },
+      `the monitor at ${address} applies the \`identify\` of ${unchecked.listen ?? 'the nodes'} to every certificate of its own \`authorities\`; give that listener \`tcp({ tls })\`, or give the monitor no \`authorities\``,
+    )
+  const ignored = {
+    authorities: credentials?.authorities === undefined && 'move it into `tls.credentials`',
+    requireClientCertificate:
+      security.passwords !== undefined && 'a password alone is a login there, so remove it',
+  }
+  for (const [name, remedy] of Object.entries(ignored))
+    if (remedy && tls && Reflect.get(tls, name))
+      store.logger.warn(
+        { code: 'STORE_OPTION_IGNORED', option: `tls.${name}`, address },
+        `the monitor at ${address} ignores \`tls.${name}\`; ${remedy}`,
+      )
   return security
 }

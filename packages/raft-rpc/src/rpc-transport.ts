@@ -15,6 +15,7 @@ import {
   type RaftRequestHandler,
   type RaftTransport,
 } from '@quorate/raft'
+import { type QuorumHooks, quorumHooks } from '@quorate/base/internal'
 import {
   beginQuorumEpochApi,
   endQuorumEpochApi,
@@ -72,13 +73,15 @@ class Rpc implements RpcRaftTransport {
   readonly #clients = new Map<NodeId, { readonly address: Address; readonly client: RpcClient }>()
   /** The learned addresses of nodes that are not in `peers`. */
   readonly #met = new Map<NodeId, Address>()
+  readonly #hooks: QuorumHooks | undefined
   readonly #senders: Senders
   #handler: RaftRequestHandler | undefined
 
-  constructor(options: RpcTransportOptions) {
+  constructor(options: RpcTransportOptions & { readonly [quorumHooks]?: QuorumHooks }) {
     this.#options = options
     this.maxFrameBytes = options.maxFrameBytes
-    this.#senders = new Senders(options.nodeOf)
+    this.#hooks = options[quorumHooks]
+    this.#senders = new Senders(options.nodeOf, this.#hooks)
     this.handlers = [
       this.#plain(voteApi),
       this.#plain(beginQuorumEpochApi),
@@ -116,6 +119,7 @@ class Rpc implements RpcRaftTransport {
           return await client.request(fetchApi, request, options)
       }
     } catch (error) {
+      this.#hooks?.onFailure(to, error)
       throw new DeliveryError(failureOf(error), `no response from node ${to}: ${(error as Error).message}`, {
         cause: error,
       })

@@ -1,5 +1,6 @@
 import type { NodeId, RaftRequest } from '@quorate/raft'
 import { anonymous, type Peer, type Principal, type RpcContext, RpcError } from '@quorate/transport'
+import type { QuorumHooks } from '@quorate/base/internal'
 
 /** The claimed sender of a request. */
 interface Sender {
@@ -11,10 +12,12 @@ interface Sender {
 /** Binds each authenticated connection to the first node and directory that it claimed. */
 export class Senders {
   readonly #nodeOf: ((principal: Principal) => NodeId | undefined) | undefined
+  readonly #hooks: QuorumHooks | undefined
   readonly #bound = new WeakMap<Peer, Sender>()
 
   /** @param nodeOf - maps a principal to its node id, if known */
-  constructor(nodeOf: ((principal: Principal) => NodeId | undefined) | undefined) {
+  constructor(nodeOf: ((principal: Principal) => NodeId | undefined) | undefined, hooks?: QuorumHooks) {
+    this.#hooks = hooks
     this.#nodeOf = nodeOf
   }
 
@@ -23,7 +26,7 @@ export class Senders {
     if (principal === anonymous && this.#nodeOf === undefined) return
     const sender = senderOf(request)
     if (sender === undefined) return
-    if (this.#nodeOf !== undefined && this.#nodeOf(principal) !== sender.nodeId)
+    if (this.#nodeOf !== undefined && this.#nodeOf(principal) !== sender.nodeId && !this.#observes(request))
       throw new RpcError('RPC_NOT_AUTHORIZED', `${principal} is not node ${sender.nodeId}`)
     const bound = this.#bound.get(peer)
     if (bound !== undefined && !isSame(bound, sender))
@@ -32,6 +35,11 @@ export class Senders {
         `this connection is bound to node ${bound.nodeId} and its directory`,
       )
     if (bound?.directoryId === undefined) this.#bound.set(peer, sender)
+  }
+
+  #observes(request: RaftRequest): boolean {
+    if (request.type !== 'fetch' && request.type !== 'fetch-snapshot') return false
+    return this.#hooks?.isUnnamedObserver(request.replicaId) === true
   }
 }
 

@@ -10,6 +10,7 @@ import { joinAddress } from './address.ts'
 import type { Reply } from './access.ts'
 import { Connections } from './connections.ts'
 import type { HttpOptions } from './options.ts'
+import { keepClientChains } from './certificates.ts'
 
 /** A bound HTTP or HTTPS server. */
 export interface HttpListener {
@@ -111,9 +112,17 @@ function secureServer(
       ca: authorities ?? [],
       minVersion,
       ciphers: 'ECDHE+AESGCM:ECDHE+CHACHA20',
-      secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
+      // A resumed session lacks the client's intermediates, which `certifiedPrincipal` needs.
+      secureOptions:
+        constants.SSL_OP_NO_RENEGOTIATION | (authorities === undefined ? 0 : constants.SSL_OP_NO_TICKET),
     })
-  const read = (): TlsCredentials => (typeof source === 'function' ? source() : source)
+  const read = (): TlsCredentials => {
+    const credentials = typeof source === 'function' ? source() : source
+    // The errors of Node.js would quote the value.
+    if (credentials.key && typeof (credentials.passphrase ?? '') !== 'string')
+      throw new TypeError('tls.credentials.passphrase must be a string')
+    return credentials
+  }
   let current = read()
   const server = createSecureServer({
     ...contextOf(current),
@@ -121,12 +130,16 @@ function secureServer(
     requestCert: current.authorities !== undefined,
     rejectUnauthorized: false,
   })
+  if (current.authorities !== undefined) keepClientChains(server)
   server.prependListener('connection', () => {
     try {
       const latest = read()
       if (latest !== current) server.setSecureContext(contextOf((current = latest)))
     } catch (err) {
-      logger.warn({ err }, 'the HTTP listener cannot use the new TLS files, and keeps the previous ones')
+      logger.warn(
+        { code: 'TRANSPORT_RENEWAL_FAILED', err },
+        'the HTTP listener cannot use the new TLS files, and keeps the previous ones',
+      )
     }
   })
   return server

@@ -40,7 +40,8 @@ function view<Data, Query>(definition: Omit<View<Sources, Data, Query>, 'isFilte
   }
 }
 
-const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
+/** The pages below `/api/`. */
+export const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
   overview: view({
     query: z.object({}),
     needs: () => [onCluster('describe')],

@@ -16,7 +16,7 @@ interface HttpContext {
 
 /** Opens the HTTP listener with the node's users and ACLs, if `http` is set. Only then is the Prometheus client loaded. */
 export async function openHttp(
-  { http, roles, authentication, saslMechanisms = [] }: NodeOptions,
+  { http, roles, authentication, transport, saslMechanisms = [] }: NodeOptions,
   { authorization, imageOf, clock, logger }: HttpContext,
 ): Promise<Monitor | undefined> {
   if (http === undefined) return undefined
@@ -28,7 +28,11 @@ export async function openHttp(
       '/metrics and the console refuse every client: this node requires authentication, which needs `http.tls`',
     )
   const security = {
-    identify: authentication?.identify ?? certificatePrincipals(),
+    certificateRules: [
+      authentication?.identify
+        ? { identify: authentication.identify, transport }
+        : { identify: certificatePrincipals() },
+    ],
     passwords: hasPasswords ? userMechanisms(['PLAIN'], imageOf)[0] : undefined,
     isAllowed: authorization?.isAllowed ?? (() => true),
   }

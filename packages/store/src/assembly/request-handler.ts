@@ -69,7 +69,8 @@ export class RequestHandler {
     if (refusal !== undefined && !loading.isOpen) return onceLoaded()
     if (refusal?.kind === 'not-leader') throw nodeNotReady('the node cannot authorize the request yet')
     if (builtIn?.runsOn === 'any') return refusal ?? builtIn.serve(request, asker, room)
-    const reply = refusal ?? readLocally(engine, state(), askedBy(request, asker), this.#readPorts)
+    const full = refusal ?? readLocally(engine, state(), askedBy(request, asker), this.#readPorts)
+    const reply = this.#guard?.redacted(full, request, asker) ?? full
     return reply.kind === 'failed' ? { ...reply, offset: state().offset } : reply
   }
 
@@ -78,6 +79,15 @@ export class RequestHandler {
    * earlier attempts too (see `settles`), so none may be sent without a look for those.
    */
   answer(given: CommandRequest, asker: Asker | undefined, recipient: Recipient): void {
+    const guard = this.#guard
+    if (guard === undefined) return this.#answer(given, asker, recipient)
+    this.#answer(given, asker, {
+      resolve: (reply) => recipient.resolve(guard.redacted(reply, given, asker)),
+      reject: (error) => recipient.reject(error),
+    })
+  }
+
+  #answer(given: CommandRequest, asker: Asker | undefined, recipient: Recipient): void {
     const { engine, replica, history, migrations, meter, loading } = this.#options
     // A loading node never leads, and its state may still lack the caller's rights.
     if (!loading.isOpen) return recipient.resolve({ kind: 'not-leader' })
@@ -96,7 +106,7 @@ export class RequestHandler {
     if (known.kind === 'acknowledged') return recipient.resolve({ kind: 'not-leader' })
     if (builtIn?.serve !== undefined) return passOn(builtIn.serve(request), recipient)
     let resumed: Promise<Reply> | undefined
-    const resume = (): Promise<Reply> => (resumed = replyOf((later) => this.answer(given, asker, later)))
+    const resume = (): Promise<Reply> => (resumed = replyOf((later) => this.#answer(given, asker, later)))
     const held =
       history.hold(request, resume) ??
       this.#defaults.hold(request.command, resume) ??

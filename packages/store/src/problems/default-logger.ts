@@ -10,7 +10,13 @@ const raftCodes: ReadonlySet<string> = new Set([
   'VOTER_ROLLED_BACK',
 ])
 
+/** The warnings of the default transport and of the monitor's listener. */
+const transportCodes: ReadonlySet<string> = new Set(['TRANSPORT_LISTENER_FULL', 'TRANSPORT_RENEWAL_FAILED'])
+
 /** The logger of a store or client that has none: it emits every warning or error with a code of the store as a process warning. */
 export function defaultLogger(clock: Clock): Logger {
-  return processWarnings((code) => code.startsWith('STORE_') || raftCodes.has(code), clock)
+  return processWarnings(
+    (code) => code.startsWith('STORE_') || raftCodes.has(code) || transportCodes.has(code),
+    clock,
+  )
 }

@@ -10,3 +10,23 @@ export function assertAuthorized(error: unknown): void {
   if (errorCode(error) !== 'RPC_NOT_AUTHORIZED') return
   throw new StoreError('STORE_NOT_AUTHORIZED', (error as Error).message, {}, { cause: error })
 }
+
+const accessCodes: ReadonlySet<string | undefined> = new Set([
+  'RPC_LOGIN_FAILED',
+  'RPC_NOT_AUTHENTICATED',
+  'RPC_NOT_AUTHORIZED',
+  'TRANSPORT_UNTRUSTED',
+])
+
+/** Whether a request has reached a running node, and has failed over a certificate, a login or a right. */
+export function isAccessRefusal(error: unknown): error is Error {
+  return accessCodes.has(errorCode(error))
+}
+
+/** Also true for a listener that hangs up, as it does on a foreign certificate, on plain TCP and when it is full. A proxy without a node does that too. */
+export function mayBeRefusal(error: unknown): error is Error {
+  const code = errorCode(error)
+  if (code === 'TRANSPORT_UNREACHABLE')
+    return (error as Error).message.includes('closed the connection immediately')
+  return code === 'TRANSPORT_PROTOCOL' || isAccessRefusal(error)
+}

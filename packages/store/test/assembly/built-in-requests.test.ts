@@ -1,6 +1,4 @@
 // Virtual time.
-import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { systemClock, systemRandom } from '@quorate/base'
 import { rpcClient } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
@@ -8,10 +6,6 @@ import t from 'tap'
 import { z } from 'zod'
 import { NodeConnections } from '../../src/api/client/node-connections.ts'
 import { command, event, openStore, table } from '../../src/index.ts'
-import { encodeAnnouncement } from '../../src/protocol/announcements.ts'
-import { encodeChangesRequest } from '../../src/features/changes/change-messages.ts'
-import { encodePageRequest } from '../../src/protocol/history/pages.ts'
-import { encodePurgeMessage } from '../../src/protocol/history/purge-messages.ts'
 import { everything } from '../../src/protocol/history/query.ts'
 import { assertNotRejected } from '../../src/protocol/history/rejection.ts'
 import {
@@ -22,8 +16,8 @@ import { encodeInspection } from '../../src/protocol/inspection.ts'
 import { decodeReplies, encodeRequests } from '../../src/protocol/messages/command-messages.ts'
 import { decodeRead, encodeRead } from '../../src/protocol/messages/read-message.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
-import { encodeResult } from '../../src/state-machine/commands/result.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
+import { builtInNames, builtInSamples } from '../support/built-in-samples.ts'
 
 const Noted = event(1, { text: z.string() })
 const notes = table(2, Noted.fields, { key: 'text' })
@@ -69,49 +63,12 @@ async function call(name: string, input: Uint8Array, options?: Any): Promise<Any
   return decodeReplies(await ask(encodeRequests([{ ...request, command: name, input, options }])))[0]
 }
 
-const page = { query: everything, after: 0, until: offset, limit: 10, waitMs: 0 }
-const pages = [{}, { isFromNode: true }, { isOfReceipts: true }, { isComparison: true }].map((flags) =>
-  encodePageRequest({ ...page, ...flags }),
-)
-const inspections: Any[] = [
-  { kind: 'tables' },
-  { kind: 'rows', table: 'notes', key: [], limit: 1, allowStale: true },
-  { kind: 'begin-backup', allowStale: true },
-  { kind: 'read-backup', id: 'a', page: 0 },
-  { kind: 'end-backup', id: 'a' },
-]
-const reads = {
-  '.changes': [encodeChangesRequest({ session: 0, waitMs: 0, after: undefined, selections: [['2', []]] })],
-  '.events': pages,
-  '.schema': pages,
-  '.inspect': inspections.map(encodeInspection),
-  '.consumer-read': [
-    encodeResult({ kind: 'list', after: '' }),
-    encodeResult({ kind: 'progress', name: 'mail' }),
-  ],
-}
-const packed = (name: string, input: object) => [engine.encodeInput(name, input)]
-const commands = {
-  '.announce': [encodeAnnouncement({ nodeId: 2, outline: '{}' })],
-  '.end': [new Uint8Array()],
-  '.history': [0, 1, 2].map((kind) => Uint8Array.of(kind)),
-  '.purge': [encodePurgeMessage({ do: 'purge' })],
-  '.migrate': [Uint8Array.of(0)],
-  '.import': packed('.import', { count: 0, checksum: 0, records: new Uint8Array(), isChecked: true }),
-  '.lineage': packed('.lineage', { id: '0123456789ab', restoredAt: 0 }),
-  '.consumer': packed('.consumer', { name: 'mail', request: { kind: 'remove' } }),
-  '.consumers': packed('.consumers', { name: 'mail', request: { kind: 'pause' } }),
-}
+const { pages, reads, commands } = builtInSamples(engine, offset, '2')
 const refused = { kind: 'failed', code: 'STORE_NOT_AUTHORIZED' }
 const unknown = { kind: 'failed', code: 'STORE_UPGRADE_PENDING', message: /does not accept this call/ }
 
 t.test('this file tries every name of a built-in request', async (t) => {
-  const names = globSync(join(import.meta.dirname, '../../src/**/*.ts')).flatMap((file) =>
-    Array.from(readFileSync(file, 'utf8').matchAll(/Command = '(\.[a-z-]+)'/g), (match) => match[1]!),
-  )
-  // These carry other requests. sized-reads.test.ts checks who gets the rest of a response.
-  const carriers = ['.subscriptions', '.size', '.rest']
-  t.same(names.toSorted(), [...Object.keys({ ...reads, ...commands }), ...carriers].toSorted())
+  t.same(builtInNames(), Object.keys({ ...reads, ...commands }).toSorted())
 })
 
 for (const [name, inputs] of Object.entries(reads)) {

@@ -1,5 +1,6 @@
 import type { Clock, Random } from '@quorate/base'
 import { type Address, TransportError } from '@quorate/transport'
+import { redact } from '@quorate/base/internal'
 import { Caller, explained, type Explanation } from '../../client/calls/caller.ts'
 import { Forwarder } from '../../client/calls/forwarder.ts'
 import { overdueMs, overdueStepMs, Resends } from '../../client/calls/resends.ts'
@@ -9,6 +10,7 @@ import { Answer, type CommandRequest, type Recipient } from '../../protocol/repl
 import type { KnownNodes } from './known-nodes.ts'
 import { LeaderFinder } from './leader-finder.ts'
 import { repeat } from './repeat.ts'
+import { mayBeRefusal } from '../../protocol/assert-authorized.ts'
 
 /** Dependencies of a {@link LeaderRoute}. */
 export interface LeaderRouteOptions {
@@ -98,7 +100,7 @@ export class LeaderRoute {
     const failure = this.#failure
     const facts = [
       this.#leader && `the leader is at ${this.#leader.address}`,
-      failure && `last failure, at ${failure.address}: ${failure.error.message}`,
+      failure && `last failure, at ${redact(failure.address)}: ${failure.error.message}`,
     ].filter((fact) => fact !== undefined)
     return facts.length === 0 ? undefined : { text: facts.join('; '), cause: failure?.error }
   }
@@ -171,7 +173,10 @@ export class LeaderRoute {
       if (this.#failure?.address === address) this.#failure = undefined
       return response
     } catch (error) {
-      this.#failure = { address, error: error as Error }
+      // A node that is down must not hide that another one refuses this client.
+      const isOutweighed =
+        this.#failure?.address !== address && mayBeRefusal(this.#failure?.error) && !mayBeRefusal(error)
+      if (!isOutweighed) this.#failure = { address, error: error as Error }
       throw error
     }
   }

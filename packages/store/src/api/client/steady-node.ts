@@ -1,4 +1,5 @@
 import { errorCode } from '@quorate/base'
+import { redact } from '@quorate/base/internal'
 import { assertAuthorized } from '../../protocol/assert-authorized.ts'
 import { isClientClosed } from '../../client/calls/node-errors.ts'
 import { assertServed } from '../../protocol/assert-served.ts'
@@ -76,7 +77,7 @@ export class SteadyNode<Place extends string> {
         if (['RPC_LOGIN_FAILED', 'RPC_NOT_AUTHENTICATED'].includes(errorCode(error) ?? '')) cause = error
         if (errorCode(error) === 'RPC_INTERNAL') internal = error
         if (errorCode(error) === 'RPC_TIMEOUT') timeout = error
-        failures.push(`${place}: ${(error as Error).message}`)
+        failures.push(`${redact(place)}: ${(error as Error).message}`)
       }
     }
     if (best !== undefined) {

@@ -12,6 +12,7 @@ import { startOfLast } from './keep-history.ts'
 import { layoutOf, maxSnapshotBytes, openIdentity } from './identity.ts'
 import { withStoreRemedy } from './lost-log.ts'
 import { bothMetrics, type StoreMonitor } from './monitor.ts'
+import { drawnIds } from '../../backends/raft/quorum-access.ts'
 
 /** What a node has on its disk, under the names that Raft gives it. */
 export interface Disk {
@@ -41,9 +42,6 @@ export interface DiskOptions extends Omit<LogScrubberOptions, 'log' | 'snapshots
   readonly mergeOnOpen: boolean
   readonly monitor?: StoreMonitor | undefined
 }
-
-/** What nodes get that are given no id: far from what people count to, and so many that no two get the same. */
-const drawnIds = { first: 2 ** 30, count: 2 ** 30 } as const
 
 /** Opens the directory of a node, and makes it if it is new. @throws STORE_DIRECTORY_INVALID, STORE_DEFINITION_CHANGED, what the log throws */
 export async function openDisk(options: DiskOptions, parts: Closers): Promise<Disk> {

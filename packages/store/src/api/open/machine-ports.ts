@@ -4,15 +4,17 @@ import { syncDirectory } from '@quorate/base/durable-file'
 import type { MachinePorts } from '../../node/status/vitals.ts'
 import { layoutOf } from './identity.ts'
 import type { ValidOptions } from './options.ts'
+import { sharedListenerOf } from '../../backends/shared/shared-ordering.ts'
 
 /** The real machine of a node. */
 export function machineOf(options: ValidOptions): MachinePorts {
   const member = options.kind === 'member' ? options : undefined
   const directory = member?.path === undefined ? undefined : layoutOf(member.path).log
+  const shared = options.kind === 'ordered' ? sharedListenerOf(options.log) : undefined
   return {
     clock: systemClock,
     probeDisk: directory === undefined ? undefined : () => touch(directory),
-    transports: [member, ...options.clientListeners].flatMap((listener) => listener?.transport ?? []),
+    transports: [member, shared, ...options.clientListeners].flatMap((listener) => listener?.transport ?? []),
   }
 }
 

@@ -1,5 +1,5 @@
 import { guardedMetrics, type Logger, type MetricsPort } from '@quorate/base'
-import type { Address, Authentication } from '@quorate/transport'
+import type { Address } from '@quorate/transport'
 import { withMessage } from '../../features/consumers/client/consumer-management.ts'
 import { Transfer } from '../../client/events/transfer.ts'
 import { remotePage } from '../../client/events/remote-pages.ts'
@@ -16,6 +16,7 @@ import type { State } from '../../state-machine/image/state.ts'
 import type { EventSource } from '../inspect/event-source.ts'
 import { NodeReads } from '../inspect/node-reads.ts'
 import { type FleetCounts, fleetCounts } from './fleet-counts.ts'
+import type { NodeListener } from './listeners.ts'
 
 /** The key under which a store finds the {@link MonitorPort} of a monitor. */
 export const monitorPort: unique symbol = Symbol.for('quorate.monitor')
@@ -36,8 +37,7 @@ export interface MonitorPort {
 
 /** The options of a store that its monitor follows. */
 interface MonitoredOptions {
-  /** Of each listener that has one. */
-  readonly authentications: readonly Authentication[]
+  readonly listeners: readonly NodeListener[]
   readonly authorization: StoreAuthorization | undefined
   /** The `--bootstrap` of commands, if the store listens. */
   readonly address: Address | undefined

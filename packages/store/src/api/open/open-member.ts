@@ -14,6 +14,7 @@ import { openFirstLoad } from './first-load.ts'
 import { resetsOnRestore, type ValidOptions } from './options.ts'
 import { hasVoted, noteVoting } from './voted.ts'
 import { bothMetrics } from './monitor.ts'
+import { QuorumAccess } from '../../backends/raft/quorum-access.ts'
 
 /**
  * Opens a member of a quorum. It starts listening, and finds the others once they are running.
@@ -30,8 +31,13 @@ export async function openMember(
   try {
     const { transport = tcp({ clock, logger }), peers, start, autoJoin } = options
     const listen = options.listen ?? (id === undefined ? undefined : peers[id])
+    let opened: RaftNode | undefined
+    const access = new QuorumAccess(
+      clock,
+      (other) => other in peers || opened?.status().voters.some((voter) => voter.id === other) === true,
+    )
     // An address that is in use is found while nothing on disk was touched.
-    const link = await openLink({ ...options, transport, listen }, parts)
+    const link = await openLink({ ...options, transport, listen, hooks: access }, parts)
     const joins = start === 'join' || id === undefined
     const { scrubber, lost, ...disk } =
       path === undefined
@@ -48,7 +54,6 @@ export async function openMember(
       endpoints: { quorum },
     }))
     const asksToVote = autoJoin && path !== undefined && !(await hasVoted(path))
-    let opened: RaftNode | undefined
     const { quorum, commands } = paced(link, {
       clock,
       intervalMs: options.observerFetchIntervalMs,
@@ -86,6 +91,7 @@ export async function openMember(
       lost,
       firstLoad,
       link: commands,
+      refusal: () => access.refusal,
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),
       restoreWatch,

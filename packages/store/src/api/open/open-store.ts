@@ -9,6 +9,7 @@ import { resettingStore } from '../observer/resetting-store.ts'
 import { migrated, openNode, openOrdering } from './open-node.ts'
 import { parseStoreOptions, resetsOnRestore, type StoreOptions } from './options.ts'
 import { hasRecoveryMarker, openRecovered } from './recovery-marker.ts'
+import { warnIfHalfSecured } from './security-warnings.ts'
 
 /**
  * Opens a store: on one disk, as a member of a quorum, or on a log backend such as PostgreSQL.
@@ -30,6 +31,7 @@ export async function openStore<D extends Definition>(
   const valid = parseStoreOptions(options)
   const engine = engineOf<D>(definition)
   warnOfInference(engine.slots, valid.logger)
+  warnIfHalfSecured(valid)
   const path = valid.kind === 'ordered' ? undefined : valid.path
   const attempt = async (): Promise<StoreNode<D>> => {
     const node =

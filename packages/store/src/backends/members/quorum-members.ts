@@ -2,7 +2,6 @@ import type { Clock } from '@quorate/base'
 import { anonymousObserver, type RaftNode } from '@quorate/raft'
 import type { Address } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
-import { bootstrapWait } from './bootstrap-wait.ts'
 import { removeVoter, requestFromLeader, exchange } from './leader-request.ts'
 import { answerOnLeader } from './leader-members.ts'
 import type { Members } from '../../protocol/members.ts'
@@ -21,6 +20,7 @@ export interface QuorumMembersOptions {
   /** Aborts when the node is closed. Pending calls reject with its reason. */
   readonly signal: AbortSignal
   readonly ask: (leaderId: number, request: Uint8Array) => Promise<Uint8Array>
+  readonly whyNoLeader: () => string | undefined
 }
 
 /** Lists and changes the members of a quorum, through its leader. */
@@ -64,8 +64,7 @@ export class QuorumMembers implements Members {
   }
 
   #request(request: MembersRequest): Promise<unknown> {
-    const whyNoLeader = (): string | undefined => bootstrapWait(this.#options.raft.status())
-    return requestFromLeader({ ...this.#options, whyNoLeader, ask: (asked) => this.#ask(asked) }, request)
+    return requestFromLeader({ ...this.#options, ask: (asked) => this.#ask(asked) }, request)
   }
 
   async #ask(request: MembersRequest): Promise<MembersReply> {

@@ -8,6 +8,6 @@ export interface ClientListener {
   readonly advertised?: Address
   /** @default the `transport` of a member of a quorum, and otherwise TCP */
   readonly transport?: Transport
-  /** Authenticates callers, and refuses all others. @default every caller is accepted */
+  /** Authenticates callers, and refuses all others. It is not inherited from the node. @default every caller is accepted */
   readonly authentication?: Authentication
 }

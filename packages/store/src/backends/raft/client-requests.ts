@@ -1,3 +1,5 @@
+import { errorCode } from '@quorate/base'
+import { RpcError } from '@quorate/transport'
 import type { Asker } from '../../protocol/asker.ts'
 import { inputTooLarge, payloadBytes } from '../../protocol/frame-limit.ts'
 import { failure } from '../../protocol/reply.ts'
@@ -13,6 +15,7 @@ import {
 import { asksForTakeover, encodeLeader } from '../../protocol/messages/leader-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
+import { isAccessRefusal } from '../../protocol/assert-authorized.ts'
 
 /** The known leader, and how to reach it. */
 export interface LeaderAccess {
@@ -32,7 +35,7 @@ export interface LeaderAccess {
  * leader, and forwards the leader's requests with the client's principal.
  *
  * @returns nothing for requests that this node serves itself
- * @throws NODE_NOT_READY (retriable) if the leader does not respond
+ * @throws NODE_NOT_READY (retriable) if the leader does not respond; RPC_NOT_AUTHORIZED if this node lacks a right
  */
 export function answerClient(
   message: Uint8Array,
@@ -55,6 +58,9 @@ export function answerClient(
       return undefined
     case messageType.members:
       return isOwn || leaderId === undefined ? undefined : requestFromLeader(leader, leaderId, message)
+    // The leader cannot decode a bundle with two callers. This node denies it, or says that it does not lead.
+    case messageType.onBehalf:
+      return undefined
     default:
       return isOwn || leaderId === undefined ? undefined : handOn(leader, leaderId, message, asker)
   }
@@ -100,7 +106,16 @@ async function requestFromLeader(
   try {
     return await ask(leaderId, message)
   } catch (cause) {
-    const why = `the leader, node ${leaderId}, does not respond: ${(cause as Error).message}`
+    if (errorCode(cause) === 'RPC_NOT_AUTHORIZED') {
+      const { message: reason, details } = cause as RpcError
+      throw new RpcError(
+        'RPC_NOT_AUTHORIZED',
+        `the leader refuses the node that forwards this request: ${reason}`,
+        details,
+      )
+    }
+    const what = isAccessRefusal(cause) ? 'refuses the node that forwards this request' : 'does not respond'
+    const why = `the leader, node ${leaderId}, ${what}: ${(cause as Error).message}`
     throw nodeNotReady(why, cause)
   }
 }

@@ -16,6 +16,7 @@ import {
   serveRpc,
   type Transport,
 } from '@quorate/transport'
+import { type QuorumHooks, quorumHooks } from '@quorate/base/internal'
 import type { Asker } from '../../protocol/asker.ts'
 import { requiredPermissions } from '../../protocol/messages/required-permissions.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
@@ -24,6 +25,8 @@ import type { ClientListener } from './client-listener.ts'
 import { type Delivery, executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
 import { fitResponse } from '../../protocol/messages/fit-response.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
+import { decodeMembersRequest } from '../../protocol/messages/members-message.ts'
+import { messageType } from '../../protocol/messages/message-type.ts'
 
 /** Options of {@link openLink}. */
 export interface LinkOptions {
@@ -45,6 +48,7 @@ export interface LinkOptions {
   readonly authorization?: StoreAuthorization
   /** Maps a principal to its node id. */
   readonly nodeOf?: (principal: Principal) => number | undefined
+  readonly hooks?: QuorumHooks
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
@@ -72,7 +76,7 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
     random,
     logger,
   } = options
-  const { authentication, authorization, credentials, nodeOf } = options
+  const { authentication, authorization, credentials, nodeOf, hooks } = options
   const clusterId = Buffer.from(options.clusterId ?? '')
   const ports = { clock, random, logger }
   const addresses = new Map(Object.entries(peers).map(([id, address]) => [Number(id), address]))
@@ -84,6 +88,7 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
       connect,
       maxFrameBytes: transport.maxFrameBytes,
       ...(nodeOf && { nodeOf }),
+      ...(hooks && { [quorumHooks]: hooks }),
     }),
   )
   let answer: ((request: Uint8Array, asker: Asker) => Promise<Uint8Array>) | undefined
@@ -95,6 +100,7 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
       if (answer === undefined) throw nodeNotReady('the node is starting')
       if (request.storeId !== undefined && request.storeId !== store?.id())
         throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this node belongs to another store')
+      if (request.message[0] === messageType.members) assertMayJoin(request.message, principal, options)
       const address = reachedAt()
       const response = await answer(request.message, {
         principal,
@@ -156,6 +162,14 @@ function assertMeant({ clusterId }: Delivery, own: Buffer): void {
   if (clusterId.length > 0)
     throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this node belongs to another cluster')
   throw new RpcError('CLUSTER_ID_REQUIRED', 'the request has no cluster id', { clusterId: own.toString() })
+}
+
+/** As a voter, an observer would lose its exemption from `nodeOf`, and commits could wait for it for ever. @throws RPC_NOT_AUTHORIZED */
+function assertMayJoin(message: Uint8Array, principal: Principal, { nodeOf, hooks }: LinkOptions): void {
+  if (nodeOf === undefined) return
+  const request = decodeMembersRequest(message)
+  if (request.do === 'join' && hooks?.isUnnamedObserver(request.id) && nodeOf(principal) !== request.id)
+    throw new RpcError('RPC_NOT_AUTHORIZED', `${principal} is not node ${request.id}, so it cannot vote`)
 }
 
 /** What all that is served here needs. */

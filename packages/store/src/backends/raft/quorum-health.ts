@@ -9,6 +9,8 @@ export interface QuorumFacts {
   /** `peers` lists it, so it should vote. */
   readonly isListed: boolean
   readonly joinsAutomatically: boolean
+  /** Why another node has recently refused it, if any has. */
+  readonly refusal?: string | undefined
   /** The pieces that it has read of the snapshot that it is loading; undefined while it loads none. */
   readonly loadedPieces: number | undefined
 }
@@ -24,7 +26,8 @@ export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generat
   const { id, leaderId, appliedOffset, highWatermark } = status
   if (!hasWorkingLeader(status)) {
     const advice =
-      bootstrapWait(status) ?? 'check that a majority of the voters runs, and that the nodes reach each other'
+      whyNoLeader(status, facts.refusal) ??
+      'check that a majority of the voters runs, and that the nodes reach each other'
     const message = `node ${id} has no leader that works; ${advice}`
     yield { code: 'STORE_NO_LEADER', message, afterMs: bounds.outageMs }
   }
@@ -65,6 +68,11 @@ export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generat
     const trouble = voter.id === id ? undefined : troubleOfVoter(voter.id, status)
     if (trouble !== undefined) yield trouble
   }
+}
+
+/** The causes that a node knows. */
+export function whyNoLeader(status: RaftStatus, refusal: string | undefined): string | undefined {
+  return [refusal, bootstrapWait(status)].filter((cause) => cause !== undefined).join('; ') || undefined
 }
 
 /** A voter that sends but cannot receive is elected again and again. Such a term must not end the problem. */

@@ -46,6 +46,8 @@ export interface RaftOrderingOptions {
     shouldLead: () => boolean,
     boundaries: NonNullable<RaftOptions['boundaries']>,
   ) => RaftNode
+  /** Why another node has recently refused this one, if any has. */
+  readonly refusal?: () => string | undefined
   /** Started with the node. @default none */
   readonly scrubber?:
     | {

@@ -24,7 +24,6 @@ import { StoreError } from '../../errors.ts'
 import { beginsPurge, continuesTransaction } from '../../protocol/batch-codec.ts'
 import { purgeLog } from '../purge-log.ts'
 import { autoJoin } from '../members/auto-join.ts'
-import { bootstrapWait } from '../members/bootstrap-wait.ts'
 import { checkPeers, watchPeers } from '../members/check-peers.ts'
 import { answerOnLeader } from '../members/leader-members.ts'
 import type { Members } from '../../protocol/members.ts'
@@ -50,7 +49,7 @@ import { mayHaveMajority, mayRun } from './running-voters.ts'
 import { isBundle, messageType } from '../../protocol/messages/message-type.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import { reportHealth } from '../../problems/backend-health.ts'
-import { type QuorumFacts, quorumTroubles } from './quorum-health.ts'
+import { type QuorumFacts, quorumTroubles, whyNoLeader } from './quorum-health.ts'
 import { afterExecution, nodeNotReady } from '../../protocol/not-executed.ts'
 
 /** The log backend on a Raft quorum. Raft's leader executes the commands. */
@@ -92,7 +91,7 @@ export class RaftOrdering implements Ordering {
       troubles: () => this.#troubles(),
       isReady: () => this.#isReady,
       isEmpty: () => this.raft.status().appliedOffset < Math.max(1, this.#caughtUpAt),
-      whyNoLeader: () => this.#raft && bootstrapWait(this.#raft.status()),
+      whyNoLeader: () => this.#whyNoLeader,
       pendingWrite: () => this.#raft?.status().pendingWrite,
     })
     this.#fail = failed.resolve
@@ -109,6 +108,7 @@ export class RaftOrdering implements Ordering {
       timeoutMs,
       signal: this.#closing.signal,
       ask: (to, request) => this.ask(to, request),
+      whyNoLeader: () => this.#whyNoLeader,
     })
   }
 
@@ -349,11 +349,16 @@ export class RaftOrdering implements Ordering {
     this.#options.firstLoad?.record?.(offset)
   }
 
+  get #whyNoLeader(): string | undefined {
+    return this.#raft && whyNoLeader(this.#raft.status(), this.#options.refusal?.())
+  }
+
   get #facts(): QuorumFacts {
     const { peerCheckIntervalMs, isUnlisted, onVoting } = this.#options
     return {
       isListed: peerCheckIntervalMs !== undefined && isUnlisted !== true,
       joinsAutomatically: onVoting !== undefined,
+      refusal: this.#options.refusal?.(),
       loadedPieces: this.#loading && this.#loadedPieces,
     }
   }

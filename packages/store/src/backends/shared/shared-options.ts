@@ -21,13 +21,13 @@ import type { Address, Transport } from '@quorate/transport'
 export interface SharedOrderingOptions {
   /**
    * The `host:port` where this process accepts forwarded commands while it is the leader. Port 0 picks a free port. The
-   * listener does not authenticate its peers.
+   * listener runs every command, whatever the store's `authorization` says; only `transport` protects it.
    * @default none: a process that has a command to execute takes over leadership
    */
   readonly listen?: Address
   /** The address that other processes dial. Set it when `listen` is a wildcard such as `0.0.0.0`. @default the bound address */
   readonly address?: Address
-  /** The transport for forwarded commands. @default TCP */
+  /** The transport for forwarded commands. `tcp({ tls })` admits only certificates of its authorities. @default TCP */
   readonly transport?: Transport
   /** Bytes of log between snapshots, or the size of the last snapshot if that is larger. @default 20_971_520 */
   readonly snapshotIntervalBytes?: number

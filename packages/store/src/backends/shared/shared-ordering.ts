@@ -43,6 +43,7 @@ import { messageType } from '../../protocol/messages/message-type.ts'
 import { bounds, type Trouble } from '../../problems/problem.ts'
 import { reportHealth } from '../../problems/backend-health.ts'
 import { Retry } from '../../problems/retry.ts'
+import { isAccessRefusal } from '../../protocol/assert-authorized.ts'
 
 /** Milliseconds for which an opening waits for a failing log, while the offsets have to advance. */
 const advanceTimeoutMs = 10_000
@@ -74,6 +75,11 @@ export function sharedOrdering(
 /** The `storeId` of the shared log behind `ordering`, if it has one. */
 export function sharedStoreId(ordering: Ordering): string | undefined {
   return ordering instanceof SharedOrdering ? ordering.storeId : undefined
+}
+
+/** The options of the listener for forwarded commands, if `ordering` has a shared log. */
+export function sharedListenerOf(ordering: Ordering): SharedOrdering['listener'] | undefined {
+  return ordering instanceof SharedOrdering ? ordering.listener : undefined
 }
 
 /** What a client listener needs of a shared log, whose nodes take turns as the leader if they cannot reach each other. */
@@ -132,7 +138,7 @@ class SharedOrdering implements Ordering {
   #closing: Promise<void> | undefined
 
   constructor(log: SharedLog | PagedSharedLog, settings: SharedOrderingSettings, hasOwnLogger: boolean) {
-    const { clock, random, logger, transport = tcp({ clock, logger }) } = settings
+    const { clock, random, logger, transport = tcp({ clock, ...(hasOwnLogger && { logger }) }) } = settings
     this.maxFrameBytes = transport.maxFrameBytes
     this.#log = log
     this.#settings = settings
@@ -173,6 +179,10 @@ class SharedOrdering implements Ordering {
     const { storeId } = this.#log
     // A log that was written for release 0.9 may use this name for a field of its own.
     return typeof storeId === 'string' ? storeId : undefined
+  }
+
+  get listener(): Pick<SharedOrderingSettings, 'listen' | 'transport'> {
+    return this.#settings
   }
 
   get takesOver(): boolean {
@@ -367,6 +377,11 @@ class SharedOrdering implements Ordering {
       const hint =
         "another node responds at the leader's address; check that each process has its own `address`"
       if (isWrongNode(err)) this.#logger.warn({ err, address: leader.address }, hint)
+      if (isAccessRefusal(err))
+        this.#logger.warn(
+          { code: 'STORE_PEER_UNTRUSTED', err, address: leader.address },
+          'this process and the leader do not trust each other, so they take turns; give both the same authority',
+        )
       throw err
     }
   }

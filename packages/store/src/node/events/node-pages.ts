@@ -10,6 +10,8 @@ import { SubscriptionChannel } from '../../client/events/subscriptions/subscript
 import { assertNodeRunning } from '../../protocol/assert-served.ts'
 import { assertFitted } from '../../protocol/frame-limit.ts'
 import { Transfer, type TransferOptions } from '../../client/events/transfer.ts'
+import { healthOf } from '../../problems/backend-health.ts'
+import { isAccessRefusal } from '../../protocol/assert-authorized.ts'
 
 /** Dependencies of {@link NodePages}. */
 export interface NodePagesOptions extends Omit<LocalPagesSource, 'indexer'> {
@@ -84,7 +86,7 @@ export class NodePages {
     } catch (cause) {
       assertOpen()
       assertFitted(cause)
-      throw noLeaderError(cause)
+      throw noLeaderError(cause, isAccessRefusal(cause) ? cause.message : healthOf(ordering)?.whyNoLeader?.())
     }
   }
 }

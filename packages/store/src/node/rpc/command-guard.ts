@@ -6,6 +6,7 @@ import { type CommandRequest, failure, notLeader, type Reply } from '../../proto
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { Needs } from './needs.ts'
+import { withoutOtherKey } from '../../state-machine/image/unique-values.ts'
 
 /** States the permissions that a kind of request requires. */
 export interface Guarded {
@@ -50,6 +51,34 @@ export class CommandGuard {
     } catch (error) {
       // A caller that cannot be authorized yet retries.
       return error instanceof RpcError && error.retriable ? notLeader : failure(api, error)
+    }
+  }
+
+  /** `reply` as its caller may see it. The other row of a unique violation may be another tenant's. */
+  redacted(reply: Reply, request: CommandRequest, asker: Asker | undefined): Reply {
+    if (
+      reply.kind !== 'failed' ||
+      reply.code !== 'STORE_UNIQUE_VIOLATION' ||
+      this.#isFromNode(request, asker)
+    )
+      return reply
+    const message = withoutOtherKey(reply.message)
+    const { key: _, ...details } =
+      reply.cause instanceof StoreError ? reply.cause.details : { key: undefined }
+    return { ...reply, message, cause: new StoreError(reply.code, message, details) }
+  }
+
+  /** Only its rights tell a follower's own call from that of a client at the nodes' address. */
+  #isFromNode({ command: api, onBehalfOf }: CommandRequest, asker: Asker | undefined): boolean {
+    if (onBehalfOf !== undefined || asker?.reachedAt !== undefined) return false
+    if (asker === undefined) return true
+    // The caller has not asked for this right, so the audit log gets no refusal.
+    const { isAllowed } = this.#authorization
+    try {
+      return missingNeed({ isAllowed }, { ...asker, api }, [clusterAction]) === undefined
+    } catch {
+      // A rule that throws allows nothing.
+      return false
     }
   }
 

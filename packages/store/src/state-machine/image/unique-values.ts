@@ -28,6 +28,11 @@ export function describeDuplicate({ fields, key }: Duplicate, row: Row): string 
   return `${describeValues(fields, row)} must be unique, and row ${JSON.stringify(key)} has it too`
 }
 
+/** The message of a unique violation, up to where it names the other row. */
+export function withoutOtherKey(message: string): string {
+  return message.replace(/ must be unique, and row .*/s, ' must be unique, and another row already has it')
+}
+
 /** Finds duplicates among rows that are not in an index yet. */
 export class UniqueValues {
   readonly #indexes: readonly { readonly fields: readonly string[]; readonly keys: Map<string, Key> }[]

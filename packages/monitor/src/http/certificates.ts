@@ -1,0 +1,57 @@
+import { X509Certificate } from 'node:crypto'
+import type { DetailedPeerCertificate, Server, TLSSocket } from 'node:tls'
+import { isInstance } from '@quorate/base'
+import { tlsTraitsOf } from '@quorate/base/internal'
+import type { Authentication, Principal, Transport } from '@quorate/transport'
+import { peerIdentity } from '@quorate/transport-tcp'
+
+/** How one of the node's listeners maps certificates to principals. */
+export interface CertificateRule {
+  readonly identify: NonNullable<Authentication['identify']>
+  /** If it is `tcp({ tls })`, `identify` gets only the certificates of its authorities: a rule may trust all that it sees. */
+  readonly transport?: Transport | undefined
+}
+
+const maxChainLength = 16
+
+const presented = new WeakMap<TLSSocket, DetailedPeerCertificate | undefined>()
+
+/**
+ * Node.js drops a client's intermediates before it emits `secureConnection`. `keylog` is the only earlier event that has the socket.
+ * A runtime without it needs the intermediates among the `authorities`.
+ */
+export function keepClientChains(server: Server): void {
+  server.on('keylog', (_, socket) => {
+    if (presented.has(socket)) return
+    presented.set(socket, undefined)
+    socket.prependOnceListener('secure', () => presented.set(socket, socket.getPeerCertificate(true)))
+  })
+}
+
+/** The principal of a client whose certificate the handshake has verified. */
+export function certifiedPrincipal(
+  socket: TLSSocket,
+  rules: readonly CertificateRule[],
+): Principal | undefined {
+  if (!socket.authorized) return undefined
+  const chain = chainOf(presented.get(socket) ?? socket.getPeerCertificate(true))
+  const identity = peerIdentity(socket)
+  if (identity === undefined || isInstance(identity, Error)) return undefined
+  return (
+    rules
+      .filter(({ transport }) => tlsTraitsOf(transport)?.trusts(chain) ?? true)
+      .map(({ identify }) => identify(identity))
+      // As in the RPC layer, `null`, `false` and a promise name no principal.
+      .find((principal) => typeof principal === 'string')
+  )
+}
+
+function chainOf(leaf: DetailedPeerCertificate): X509Certificate[] {
+  const chain: X509Certificate[] = []
+  let next: DetailedPeerCertificate | undefined = leaf
+  while (next?.raw !== undefined && chain.length < maxChainLength) {
+    chain.push(new X509Certificate(next.raw))
+    next = next.issuerCertificate === next ? undefined : next.issuerCertificate
+  }
+  return chain
+}

@@ -1,0 +1,36 @@
+import { type Clock, errorCode } from '@quorate/base'
+import type { QuorumHooks } from '@quorate/base/internal'
+import { mayBeRefusal } from '../../protocol/assert-authorized.ts'
+
+/** The ids of nodes that have a `path` and no `id`: far from what people count to, and so many that no two get the same. */
+export const drawnIds = { first: 2 ** 30, count: 2 ** 30 } as const
+
+/** Milliseconds for which a refusal explains the lack of a leader. Raft repeats its requests sooner. */
+const refusalLifeMs = 10_000
+
+/** Exempts observers from `nodeOf`, and remembers why other nodes refuse this one. */
+export class QuorumAccess implements QuorumHooks {
+  readonly #clock: Clock
+  readonly #mayVote: (id: number) => boolean
+  #last: { readonly to: number; readonly error: Error; readonly atMs: number } | undefined
+
+  constructor(clock: Clock, mayVote: (id: number) => boolean) {
+    this.#clock = clock
+    this.#mayVote = mayVote
+  }
+
+  isUnnamedObserver(id: number): boolean {
+    return id >= drawnIds.first && !this.#mayVote(id)
+  }
+
+  onFailure(to: number, error: unknown): void {
+    if (mayBeRefusal(error)) this.#last = { to, error, atMs: this.#clock.now() }
+  }
+
+  /** For the message of STORE_NO_LEADER. */
+  get refusal(): string | undefined {
+    if (this.#last === undefined || this.#clock.now() - this.#last.atMs > refusalLifeMs) return undefined
+    const { to, error } = this.#last
+    return `a request to node ${to} has failed with ${errorCode(error)}: ${error.message}`
+  }
+}
