@@ -3,7 +3,6 @@
  *
  * @packageDocumentation
  */
-export { rowNeeds } from './command-needs.ts'
 export { invalidConfigWarning } from './operations/configs/explain-config.ts'
 export { waitingOf } from './operations/partitions/waiting.ts'
 export { addedReplicas } from './state/added-replicas.ts'

@@ -45,6 +45,8 @@ export interface ResultView<Result> {
   readonly outcomes?: (result: Result) => readonly Outcome[]
   /** Warnings about a result of which nothing was refused, given the command's arguments. */
   readonly warnings?: (result: Result, ...given: never[]) => readonly string[]
+  /** Warnings about what a successful change has left in the cluster. */
+  readonly remains?: (client: ConnectedCluster, ...given: never[]) => Promise<readonly string[]>
   /** Throws if the printed result is a failure. */
   readonly check?: (result: Result) => void
 }
@@ -56,7 +58,13 @@ export interface ResultView<Result> {
 export function requestAction<Result>(
   terminal: Terminal,
   ask: (client: ConnectedCluster, ...given: never[]) => Promise<Result>,
-  { view, check, warnings, outcomes = (result) => [result].flat() as readonly Outcome[] }: ResultView<Result>,
+  {
+    view,
+    check,
+    warnings,
+    remains,
+    outcomes = (result) => [result].flat() as readonly Outcome[],
+  }: ResultView<Result>,
 ): (...given: readonly unknown[]) => Promise<void> {
   return (...everything) => {
     // Commander passes the command itself after the options.
@@ -71,6 +79,11 @@ export function requestAction<Result>(
       for (const line of json ? [text] : text.split('\n')) if (line !== '') terminal.print(line)
       failIfRefused(all)
       for (const warning of warnings?.(result, ...(given as never[])) ?? []) terminal.warn?.(warning)
+      // The change is done, so a failure to list the rest must not fail the command.
+      const left = await remains?.(client, ...(given as never[])).catch((error: Error) => [
+        `cannot list what remains: ${error.message}`,
+      ])
+      for (const warning of left ?? []) terminal.warn?.(warning)
       check?.(result)
     })
   }

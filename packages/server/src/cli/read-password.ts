@@ -1,3 +1,4 @@
+import { errorCode } from '@quorate/base'
 import type { Terminal } from './terminal.ts'
 import { ServerError } from '../errors.ts'
 import { encodingFault, mebibyte, readText } from '../files/read-text.ts'
@@ -20,7 +21,7 @@ export async function readPassword(
 ): Promise<string> {
   if (passwordFile !== undefined) return checked(firstLineOf(passwordFile), passwordFile)
   if (passwordVariable !== undefined)
-    return checked(process.env[passwordVariable] ?? '', `the variable ${passwordVariable}`)
+    return checked(process.env[passwordVariable] ?? '', 'the variable that --password-variable names')
   if (askSecret === undefined) throw missing('no password was given, and standard input is not a terminal')
   const password = await askSecret(`New password for ${user}: `)
   if (password === '') throw missing('no password was typed')
@@ -29,10 +30,10 @@ export async function readPassword(
 }
 
 function firstLineOf(file: string): string {
-  const [line = ''] = readText(file, { maxBytes: mebibyte, unreadable: missing, invalid: missing }).split(
-    /[\r\n]/,
-    1,
-  )
+  // The argument may be the password itself.
+  const unreadable = (_: string, { cause }: ErrorOptions): Error =>
+    missing(`the file that --password-file names cannot be read (${errorCode(cause)})`)
+  const [line = ''] = readText(file, { maxBytes: mebibyte, unreadable, invalid: missing }).split(/[\r\n]/, 1)
   const fault = encodingFault(line)
   if (fault !== undefined) throw missing(`${file}:1: ${fault}`)
   return line

@@ -108,7 +108,7 @@ function mechanismIn(variable: string | undefined): z.output<typeof saslMechanis
   if (result.success) return result.data
   throw new ServerError(
     'CONFIG_INVALID',
-    `SASL_MECHANISM is "${variable}"`,
+    'SASL_MECHANISM is not a known mechanism',
     `Set it to ${saslMechanism.options.join(' or ')}`,
   )
 }

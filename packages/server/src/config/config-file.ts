@@ -7,15 +7,19 @@ import { expandReferences } from './references.ts'
 
 /** Reads the config file that the flag `option` names. @throws CONFIG_NOT_READABLE, CONFIG_INVALID */
 export function readConfigFile(path: string, option: string): string {
+  // The content may have a password.
+  const isContent = /\n|: |":|=/.test(path)
   return readText(path, {
     maxBytes: mebibyte,
     invalid: invalidConfig,
     unreadable: (what, options) =>
       new ServerError(
         'CONFIG_NOT_READABLE',
-        `the config file ${what}`,
+        isContent
+          ? `the config file cannot be read; ${option} takes a path, and not the content`
+          : `the config file ${what}`,
         `Pass a readable file to ${option}`,
-        options,
+        isContent ? {} : options,
       ),
   })
 }

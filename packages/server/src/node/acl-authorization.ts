@@ -1,7 +1,13 @@
 import { replicationNeeds } from '@quorate/broker'
 import { consoleNeeds } from '@quorate/console'
-import { AclOperation, Authorizer, commandNeeds, type Controller, ResourceType } from '@quorate/controller'
-import { rowNeeds } from '@quorate/controller/internal'
+import {
+  AclOperation,
+  Authorizer,
+  commandNeeds,
+  type Controller,
+  ResourceType,
+  rowNeeds,
+} from '@quorate/controller'
 import type { KafkaAuthorization } from '@quorate/kafka'
 import type { Image, StoreAuthorization } from '@quorate/store'
 import { type Access, RpcError } from '@quorate/transport'

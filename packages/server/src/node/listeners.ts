@@ -30,7 +30,7 @@ export function listenersOf(
   Pick<NodeOptions, 'authentication' | 'http' | 'transport'> {
   const { clientListeners, http, listener, loginLifetimeMs, saslMechanisms, tls } = config
   return {
-    ...(config.tls && securityOf(config, logger)),
+    ...securityOf(config, logger),
     ...(http && { http: { ...http, ...(tls && { tls: tlsFromFiles(tls, {}) }) } }),
     listen: joinAddress(listener),
     saslMechanisms,

@@ -17,6 +17,7 @@ import { openHttp } from './open-http.ts'
 import type { NodeOptions } from './options.ts'
 import { untilCurrent, untilReady } from './readiness.ts'
 import { authenticationOf } from './user-mechanisms.ts'
+import { warnOfIgnoredSecurity } from './ignored-options.ts'
 
 /** A running node: a controller, a broker, or both on one store. */
 export interface Node extends AsyncDisposable {
@@ -96,6 +97,7 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
     const authentication = authenticationOf(part, () => opened?.image)
     return authentication && { authentication }
   }
+  warnOfIgnoredSecurity(options)
   const monitor = await openHttp(options, { authorization, imageOf: () => opened?.image, clock, logger })
   const measured = monitor && { metrics: parts.add(monitor).metrics }
   const controllers = controllerAddresses

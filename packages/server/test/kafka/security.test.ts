@@ -148,6 +148,16 @@ t.test('every API denies a user without ACLs', async (t) => {
   t.same([...served], [], 'call `access.denial` in the handler of each API')
 })
 
+t.test('a denied reassignment has a result for each partition, as the Java client requires', async (t) => {
+  using guest = await logIn('guest', 'guest')
+  const topics = [{ name: 'secret', partitions: [{ partitionIndex: 0, replicas: [1] }] }]
+  const errorCode = KafkaCode.CLUSTER_AUTHORIZATION_FAILED
+  t.match(await guest.request(api.AlterPartitionReassignments, { topics }), {
+    errorCode,
+    responses: [{ name: 'secret', partitions: [{ partitionIndex: 0, errorCode }] }],
+  })
+})
+
 t.test('a client above its byte rate is told to wait, and other clients are not', async (t) => {
   using limited = await logIn('admin', 'a-secret', 'slow')
   using other = await logIn('admin', 'a-secret', 'fast')

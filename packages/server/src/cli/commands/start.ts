@@ -29,7 +29,10 @@ export async function startCommand(configPath: string, terminal: Terminal): Prom
   await using directory = await openDirectory(config.dataDirectory, config)
   const { clusterId, joins } = directory.identity
   for (const address of openListeners(config))
-    logger.warn({ address }, 'this listener has no TLS or authentication, although another listener does')
+    logger.warn(
+      { code: 'STORE_LISTENER_OPEN', address },
+      'this listener has no TLS or authentication, although another listener does',
+    )
   for (const exposed of await exposedPaths(config))
     logger.warn(exposed, 'other users of this machine can access this path')
   const { authorizer, superUsers, allowEveryoneIfNoAclFound, kafka: _, ...rest } = config

@@ -1,0 +1,26 @@
+import { childLogger, warningLogger } from '@quorate/base'
+import type { NodeOptions } from './options.ts'
+
+/** Security options of a store or a config file, with the options of a node that take their place. */
+const replacements = {
+  tls: 'transport',
+  authorization: 'authorizer',
+  superUsers: 'authorizer',
+  mechanisms: 'authentication',
+  identify: 'authentication',
+} as const
+
+/** `openNode` accepts unknown keys, so it would otherwise run unprotected without a sign. */
+export function warnOfIgnoredSecurity(options: NodeOptions): void {
+  const {
+    id,
+    listen: address = options.controllers[id],
+    logger = warningLogger(['STORE_OPTION_IGNORED']),
+  } = options
+  for (const [option, used] of Object.entries(replacements))
+    if (Reflect.get(options, option) && options[used] === undefined)
+      childLogger(logger).warn(
+        { code: 'STORE_OPTION_IGNORED', option, address },
+        `node ${id} at ${address} ignores \`${option}\`; set \`${used}\``,
+      )
+}
