@@ -8,7 +8,9 @@ import { freePort } from '../packages/base/src/testing/index.ts'
 import { bundlePackage } from './support/bundled-package.ts'
 
 const root = join(import.meta.dirname, '..')
-const guide = readFileSync(join(root, 'docs/security.md'), 'utf8')
+const guide = ['security', 'security-service']
+  .map((page) => readFileSync(join(root, `docs/${page}.md`), 'utf8'))
+  .join('\n')
 
 /** What a reader does: saves a program under the name that stands before it, or runs commands. */
 interface Step {
@@ -28,9 +30,9 @@ t.test('the guide to security works as it stands, step by step', async (t) => {
   await bundlePackage(built)
   using project = guideProject(guide, built)
   const cwd = project.directory
-  const ports = await Promise.all(Array.from({ length: 6 }, freePort))
+  const ports = await Promise.all(Array.from({ length: 18 }, freePort))
   const withPorts = (text: string): string =>
-    text.replaceAll(/\b740(\d)\b/g, (_, place) => `${ports[place - 1]}`)
+    text.replaceAll(/\b74([01]\d)\b/g, (_, place) => `${ports[place - 1]}`)
   const program = join(built, 'dist/server.bin.js')
   // A program, as readers have it: a function of the shell would be a process of its own in the background.
   writeFileSync(join(cwd, 'quorate'), `#!/bin/sh\nexec node ${program} "$@"\n`, { mode: 0o755 })
@@ -40,7 +42,7 @@ t.test('the guide to security works as it stands, step by step', async (t) => {
     else writeFileSync(join(cwd, file), withPorts(text))
   }
   const path = `${cwd}:${join(process.execPath, '..')}:${process.env['PATH']}`
-  const { stdout } = await promisify(execFile)('bash', ['-c', script.join('\n')], {
+  const { stdout, stderr } = await promisify(execFile)('bash', ['-c', script.join('\n')], {
     cwd,
     env: { ...process.env, PATH: path, NODE_OPTIONS: childNodeOptions },
   })
@@ -48,6 +50,12 @@ t.test('the guide to security works as it stands, step by step', async (t) => {
   const promised = [...guide.matchAll(/^.*console\.log.*\/\/ (.+)$/gm)].map((match) => match[1] ?? '')
   t.ok(promised.length > 0)
   for (const line of promised) t.ok(stdout.split('\n').includes(line), `"${line}" is printed`)
+  const logs = ['nodes', 'quorate', 'passwords'].map((name) => readFileSync(join(cwd, `${name}.log`), 'utf8'))
+  t.notMatch(
+    [stderr, ...logs].join(),
+    /_LISTENER_|_OPTION_IGNORED|_MONITOR_|_RENEWAL_|_UNVERIFIED|matches no|still has/,
+  )
+  t.match(stdout, /alice is gone/)
   t.match(stdout, /orders is still there/)
   t.match(stdout, /alice +SCRAM-SHA-512/)
 })

@@ -36,12 +36,12 @@ export async function loadSecurity(logger: Logger): Promise<Security> {
   const files = tlsFiles({ ...own, authorities: secretPath('ca.crt') })
   return {
     store: {
-      transport: tcp({ tls: { credentials: files } }),
+      transport: tcp({ tls: { credentials: files }, logger }),
       authentication: { identify: () => 'Node:shop' },
       authorization,
     },
     operators: {
-      transport: tcp({ tls: { credentials: files, requireClientCertificate: false } }),
+      transport: tcp({ tls: { credentials: files, requireClientCertificate: false }, logger }),
       authentication: { mechanisms },
     },
     monitor: { tls: { credentials: tlsFiles(own) } },

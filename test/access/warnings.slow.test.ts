@@ -1,0 +1,213 @@
+// Virtual time.
+// Own process: it changes the environment.
+import { writeFileSync } from 'node:fs'
+import { Agent, get } from 'node:https'
+import { silentLogger, sleep, systemClock } from '@quorate/base'
+import { freeAddress } from '@quorate/base/testing'
+import { type Monitor, openMonitor } from '@quorate/monitor'
+import { openStore } from '@quorate/store'
+import { makeAuthority } from '@quorate/testkit/authority'
+import { scramMechanism } from '@quorate/transport'
+import { tcp, type TlsCredentials, tlsFiles } from '@quorate/transport-tcp'
+import t, { type Test } from 'tap'
+import { captureWarnings } from '../../packages/store/test/support/warnings.ts'
+
+const [ofNodes, ofClients] = await Promise.all([makeAuthority('Nodes'), makeAuthority('Clients')])
+const credentials = await ofNodes.issue({ name: 'node' })
+const tls = { credentials }
+const mutual = tcp({ tls })
+const encrypted = tcp({ tls: { credentials, requireClientCertificate: false } })
+const passwords = {
+  mechanisms: [scramMechanism({ mechanism: 'SCRAM-SHA-256', credentialOf: () => undefined })],
+}
+const certificates = { identify: () => 'Node:any' }
+const authorization = { isAllowed: () => true, commandNeeds: () => [] }
+const listen = '127.0.0.1:0'
+const member = { id: 1, peers: { 1: await freeAddress() } }
+const echo = async (frame: Uint8Array) => frame
+
+function codesOf(t: Test): () => unknown[] {
+  const warnings = captureWarnings(t)
+  return () => warnings.flatMap(({ code }) => code ?? [])
+}
+const open = (t: Test, options: object, ...listeners: object[]) =>
+  openStore(
+    {},
+    { path: t.testdir(), ...options, clientListeners: listeners.map((each) => ({ listen, ...each })) },
+  )
+
+const [isOpen, isIgnored] = ['STORE_LISTENER_OPEN', 'STORE_OPTION_IGNORED']
+const secured = { transport: encrypted, authentication: passwords }
+const cases: Record<string, [node: object, listeners: object[], ...codes: string[]]> = {
+  'a listener without the passwords': [{ ...member, ...secured }, [{}], isOpen],
+  'the same under an authorization': [{ ...member, ...secured, authorization }, [{}], isOpen],
+  'a listener with optional certificates': [
+    { ...member, transport: encrypted, authentication: certificates },
+    [{}],
+    isOpen,
+  ],
+  'a second listener of a single node': [{}, [secured, {}], isOpen],
+  "the nodes' own listener": [member, [secured], isOpen],
+  'tls in a listener': [{}, [{ tls }], isIgnored],
+  'authorization in a listener': [{}, [{ ...secured, authorization }], isIgnored],
+  'mechanisms in a listener': [{}, [passwords], isIgnored],
+  'nodeOf in authentication': [
+    { ...member, authentication: { ...passwords, nodeOf: () => 1 } },
+    [],
+    isIgnored,
+  ],
+  'identify in authorization': [
+    { ...member, authorization: { ...authorization, ...certificates } },
+    [],
+    isIgnored,
+  ],
+  'users beside the mechanisms': [{}, [{ authentication: { ...passwords, credentials: new Map() } }]],
+  'no security': [member, [{}]],
+  'only encryption': [{ ...member, transport: encrypted }, [{}]],
+  'mutual TLS without passwords': [{ ...member, transport: mutual, authentication: certificates }, [{}]],
+  'certificates at one listener, and passwords at another': [{ ...member, transport: mutual }, [{}, secured]],
+  'a listener that is open on purpose': [{ ...member, ...secured }, [{ transport: encrypted }]],
+  'nodes on a private network': [{ ...member, transport: tcp() }, [secured]],
+  'an observer that does not listen': [{ peers: member.peers }, [secured]],
+  'one object in both places': [{ ...member, ...secured, authorization }, [{ ...secured, authorization }]],
+  "a program's own keys": [{}, [{ name: 'a', tls: undefined }, { tls, transport: mutual }, { ssl: false }]],
+}
+for (const [name, [node, listeners, ...expected]] of Object.entries(cases))
+  t.test(`${name}: ${expected[0] ?? 'no warning'}`, async (t) => {
+    const warnings = captureWarnings(t)
+    await using _ = await open(t, node, ...listeners)
+    t.same(
+      warnings.map(({ code }) => code),
+      expected,
+    )
+    for (const { message } of warnings) t.match(message, /127\.0\.0\.1:\d/)
+  })
+
+t.test('an unusable renewal is a warning without a logger, and a usable one is none', async (t) => {
+  const codes = codesOf(t)
+  const directory = t.testdir({ ...credentials })
+  const files = {
+    certificate: `${directory}/certificate`,
+    key: `${directory}/key`,
+    authorities: `${directory}/authorities`,
+  }
+  await using listener = await tcp({ tls: { credentials: tlsFiles(files) } }).listen(listen, echo)
+  const renew = async ({ certificate, key }: typeof credentials) => {
+    writeFileSync(files.certificate, certificate)
+    writeFileSync(files.key, key)
+    await sleep(systemClock, 1_100)
+    await (await mutual.connect(listener.address)).close()
+  }
+  const renewed = await ofNodes.issue({ name: 'renewed' })
+  await renew(renewed)
+  await t.rejects(tcp().connect(listener.address))
+  t.same(codes(), [])
+  await renew({ ...credentials, key: renewed.key })
+  t.same(codes(), ['TRANSPORT_RENEWAL_FAILED'])
+})
+
+for (const limit of ['maxConnections', 'maxConnectionsPerAddress'])
+  t.test(`a listener warns when it closes connections at ${limit}`, async (t) => {
+    const codes = codesOf(t)
+    await using listener = await tcp({ [limit]: 1 }).listen(listen, echo)
+    await using _ = await tcp().connect(listener.address)
+    t.same(codes(), [])
+    for (let count = 0; count < 2; count++) await t.rejects(tcp().connect(listener.address))
+    t.same(codes(), ['TRANSPORT_LISTENER_FULL'])
+  })
+
+t.test('NODE_TLS_REJECT_UNAUTHORIZED=0 is a warning where it has an effect', async (t) => {
+  const codes = codesOf(t)
+  t.teardown(() => delete process.env['NODE_TLS_REJECT_UNAUTHORIZED'])
+  for (const [value, options, expected] of [
+    ['1', { tls }, []],
+    ['0', {}, []],
+    ['0', { tls }, ['TRANSPORT_TLS_UNVERIFIED']],
+  ] as const) {
+    process.env['NODE_TLS_REJECT_UNAUTHORIZED'] = value
+    await using listener = await tcp(options).listen(listen, echo)
+    await using _ = await tcp(options).connect(listener.address)
+    t.same(codes(), expected)
+  }
+})
+
+const trustsBoth = {
+  credentials: { ...credentials, authorities: `${ofNodes.certificate}\n${ofClients.certificate}` },
+}
+/** It resumes sessions where it can. */
+const agent = new Agent({ ca: ofNodes.certificate })
+const statusOf = ({ address }: Monitor, { certificate: cert, key }: TlsCredentials) =>
+  new Promise((resolve, reject) => {
+    get(`https://${address}/api/tables`, { agent, cert, key }, (response) =>
+      resolve(response.resume().statusCode),
+    ).on('error', reject)
+  })
+
+t.test(
+  "the console applies identify only to certificates of its listener's current authorities",
+  async (t) => {
+    const codes = codesOf(t)
+    const [ann, eve] = await Promise.all([ofClients.issue({ name: 'ann' }), ofClients.issue({ name: 'eve' })])
+    const below = async (root: typeof ofNodes, name: string) => {
+      const issued = await (await root.delegate(name, 5)).issue({ name: 'scraper' })
+      return {
+        ...issued,
+        certificate: `${issued.certificate}\n${issued.authorities}\n${ofNodes.certificate}`,
+      }
+    }
+    const scraper = await below(ofNodes, 'Intermediate')
+    let current = { ...credentials, authorities: ofClients.certificate }
+    await using monitor = await openMonitor({ port: 0, tls: trustsBoth })
+    await using store = await open(
+      t,
+      { ...member, transport: mutual, authentication: certificates, monitor },
+      {
+        transport: tcp({ tls: { credentials: () => current } }),
+        authentication: {
+          identify: ({ subject = '' }) => (subject.includes('ann') ? 'User:ann' : undefined),
+        },
+      },
+    )
+    await store.barrier()
+    for (const admitted of [ann, credentials, scraper, scraper])
+      t.equal(await statusOf(monitor, admitted), 200)
+    for (const refused of [eve, await below(ofClients, 'Intermediate'), await below(ofClients, 'Nodes')])
+      t.equal(await statusOf(monitor, refused).catch(() => 401), 401)
+    current = credentials
+    t.equal(await statusOf(monitor, ann), 401)
+    t.same(codes(), [])
+  },
+)
+
+t.test('the console takes only a string from identify', async (t) => {
+  let result: unknown
+  await using monitor = await openMonitor({ port: 0, tls })
+  await using _ = await open(
+    t,
+    { monitor, logger: silentLogger },
+    { transport: mutual, authentication: { identify: () => result } },
+  )
+  for (result of [null, false, Promise.resolve('User:ann')])
+    t.equal(await statusOf(monitor, credentials), 401)
+})
+
+const { authorities, ...own } = credentials
+const ofMonitors: Record<string, [tls: any, listeners: object[], status: number, ...codes: string[]]> = {
+  'another transport and a client listener': [tls, [secured], 200, 'STORE_MONITOR_UNCHECKED'],
+  'another transport alone': [{ credentials, requireClientCertificate: true }, [], 200],
+  'no authorities': [{ credentials: own, requireClientCertificate: false }, [secured], 401],
+  'misplaced options': [
+    { credentials: own, authorities, requireClientCertificate: true },
+    [secured],
+    401,
+    isIgnored,
+    isIgnored,
+  ],
+}
+for (const [name, [given, listeners, ...expected]] of Object.entries(ofMonitors))
+  t.test(`a monitor with ${name}`, async (t) => {
+    const codes = codesOf(t)
+    await using monitor = await openMonitor({ port: 0, tls: given })
+    await using _ = await open(t, { ...member, authentication: certificates, monitor }, ...listeners)
+    t.same([await statusOf(monitor, credentials), ...codes()], expected)
+  })
