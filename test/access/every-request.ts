@@ -20,6 +20,7 @@ import { messageType } from '../../packages/store/src/protocol/messages/message-
 import { decodeRead, encodeRead } from '../../packages/store/src/protocol/messages/read-message.ts'
 import { engineOf } from '../../packages/store/src/state-machine/engine.ts'
 import { builtInNames, builtInSamples } from '../../packages/store/test/support/built-in-samples.ts'
+import type { Any } from '../../packages/store/src/schema/definition/any.ts'
 
 const inSource = (file: string, pattern: RegExp): string[] =>
   Array.from(
@@ -41,12 +42,12 @@ export const routes = [
  */
 export async function sendEveryRequest(
   client: RpcClient,
-  definition: any,
+  definition: Any,
   note: object,
   node: string,
 ): Promise<Record<string, string[]>> {
   const outcomes: Record<string, string[]> = {}
-  const attempt = async (name: string, request: Promise<any>): Promise<void> => {
+  const attempt = async (name: string, request: Promise<Any>): Promise<void> => {
     const outcome = await request.then(
       (reply) => (reply?.kind === 'failed' ? reply.code : 'served'),
       (error: unknown) => errorCode(error) ?? String(error),
@@ -56,7 +57,7 @@ export async function sendEveryRequest(
   const send = (message: Uint8Array) =>
     client.request(executeApi, { clusterId: Buffer.from('store'), message })
   const call = async (message: Uint8Array) => decodeReplies(await send(message))[0]
-  const read = async (command: string, input: Uint8Array): Promise<any> =>
+  const read = async (command: string, input: Uint8Array): Promise<Any> =>
     decodeRead(await send(encodeRead({ command, input })))
 
   for (const { api } of rpcTransport({ peers: new Map(), connect: () => client }).handlers)
@@ -66,11 +67,11 @@ export async function sendEveryRequest(
   await attempt('leader', send(encodeLeaderQuestion()))
   for (const [name, type] of Object.entries(others)) await attempt(name, send(Uint8Array.of(type)))
   const place = { id: 9, address: 'nowhere' }
-  const members: any = { join: { ...place, directoryId: 'disk' }, add: place, remove: { id: 9 } }
+  const members: Any = { join: { ...place, directoryId: 'disk' }, add: place, remove: { id: 9 } }
   for (const name of inSource('store/src/protocol/messages/members-message.ts', /do: z.literal\('(\w+)'/g))
     await attempt(name, send(encodeMembersRequest({ do: name, ...members[name] })))
 
-  const engine = engineOf<any>(definition)
+  const engine = engineOf<Any>(definition)
   const { pages, reads, commands } = builtInSamples(engine, 1, '1')
   const inputs: Record<string, Uint8Array[]> = {
     ...reads,
@@ -88,7 +89,7 @@ export async function sendEveryRequest(
       await attempt('on behalf', call(handedOn(bundle, { principal: node, remoteAddress: '' })))
     }
   }
-  const session: any = { session: 0, poll: 1, waitMs: 10_000, cancelled: [], added: [[1, pages[0]]] }
+  const session: Any = { session: 0, poll: 1, waitMs: 10_000, cancelled: [], added: [[1, pages[0]]] }
   const page = read('.subscriptions', encodeSessionRequest(session))
   await attempt(
     '.subscriptions',

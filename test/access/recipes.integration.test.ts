@@ -19,6 +19,7 @@ import { tcp } from '@quorate/transport-tcp'
 import { Pool } from 'pg'
 import t, { type Test } from 'tap'
 import { routes, sendEveryRequest } from './every-request.ts'
+import type { Any } from '../../packages/store/src/schema/definition/any.ts'
 
 const guide = readFileSync(join(import.meta.dirname, '../../docs/security-service.md'), 'utf8')
 const project = guideProject(guide)
@@ -50,10 +51,10 @@ const as = (user: string) => ({
 })
 const foreign = { ...(await (await makeAuthority('Other')).issue({ name: 'service-1' })), authorities }
 
-type Backend = (nodes: any, listen: string) => object
+type Backend = (nodes: Any, listen: string) => object
 
 /** A node of the recipe, whose security `change` may reduce. */
-async function open(id: number, listen: string, backend: Backend, change?: (security: any) => unknown) {
+async function open(id: number, listen: string, backend: Backend, change?: (security: Any) => unknown) {
   const security = { ...securityOf(id), store: { authorization } }
   change?.(security)
   const warnings: string[] = []
@@ -61,7 +62,7 @@ async function open(id: number, listen: string, backend: Backend, change?: (secu
     void (/LISTENER|IGNORED|MONITOR|TRANSPORT|PEER/.test(code) && warnings.push(code))
   const forClients = await freeAddress()
   const monitor = await openMonitor({ port: 0, ...security.monitor })
-  const store: any = await openStore<any>(definition, {
+  const store: Any = await openStore<Any>(definition, {
     ...backend(security.nodes, listen),
     ...security.store,
     clientListeners: [{ listen: forClients, ...security.clients }],
@@ -121,8 +122,8 @@ async function silentOmissions(backend: Backend, ofNodes: readonly string[]): Pr
     const [part, name] = option.split('.') as [string, string]
     await using node = await open(1, await freeAddress(), backend, (security) => delete security[part][name])
     await node.store.execute.write(note)
-    await using client = connectStore<any>(definition, { peers: [node.forClients], ...as('prometheus') })
-    await using peer = connectStore<any>(definition, {
+    await using client = connectStore<Any>(definition, { peers: [node.forClients], ...as('prometheus') })
+    await using peer = connectStore<Any>(definition, {
       peers: [node.listen],
       transport: securityOf(2).nodes.transport,
     })
@@ -159,7 +160,7 @@ t.test('on a quorum', async (t) => {
     await assertClosed(t, node)
     assertDenied(t, await outcomesAt(node.listen, unknown))
   }
-  await using ann = connectStore<any>(definition, { peers: [nodes[0]!.forClients], ...as('ann') })
+  await using ann = connectStore<Any>(definition, { peers: [nodes[0]!.forClients], ...as('ann') })
   t.equal((await Array.fromAsync(ann.events({ tags: ['tenant:acme'] }))).length, 3)
   await t.rejects(Array.fromAsync(ann.events({ tags: ['tenant:bolt'] })), { code: 'STORE_NOT_AUTHORIZED' })
 
@@ -175,7 +176,7 @@ t.test('on a quorum', async (t) => {
   ])
 })
 
-async function checkShared(t: Test, logOf: (options: any) => unknown, env: object): Promise<void> {
+async function checkShared(t: Test, logOf: (options: Any) => unknown, env: object): Promise<void> {
   const backend: Backend = ({ transport }, listen) => ({ log: logOf({ name: 'notes', listen, transport }) })
   const program = await promisify(execFile)(process.execPath, ['shared.mts'], {
     env: { ...process.env, NODE_OPTIONS: '', ...env },
@@ -200,9 +201,9 @@ async function checkShared(t: Test, logOf: (options: any) => unknown, env: objec
   }
   t.same(await silentOmissions(backend, ['nodes.transport']), ['store.authorization'])
   for (const [change, warnings] of [
-    [({ nodes }: any) => delete nodes.transport, ['STORE_LISTENER_OPEN']],
-    [({ nodes }: any) => (nodes.transport = tcp()), []],
-    [(all: any) => Object.assign(all, { nodes: {}, clients: {}, store: {}, monitor: {} }), []],
+    [({ nodes }: Any) => delete nodes.transport, ['STORE_LISTENER_OPEN']],
+    [({ nodes }: Any) => (nodes.transport = tcp()), []],
+    [(all: Any) => Object.assign(all, { nodes: {}, clients: {}, store: {}, monitor: {} }), []],
   ] as const) {
     await using node = await open(1, await freeAddress(), backend, change)
     t.same(node.warnings, warnings)
@@ -218,7 +219,8 @@ t.test('on PostgreSQL', { skip: findPostgresql() === undefined && noPostgresql }
     PGUSER: user,
     PGDATABASE: database,
     ETCD: undefined,
-  }).finally(() => pool.end())
+  })
+  await pool.end()
 })
 
 t.test('on etcd', { skip: findEtcd() === undefined && noEtcd }, async (t) => {
@@ -227,7 +229,7 @@ t.test('on etcd', { skip: findEtcd() === undefined && noEtcd }, async (t) => {
   await checkShared(t, (options) => etcd({ ...options, endpoints }), { ETCD: endpoints.join() })
   const warnings: object[] = []
   const logger = { ...silentLogger, warn: (fields: object) => void warnings.push(fields) }
-  for (const tls of [{ authorities }, { authorities, ca: authorities }])
-    await etcd({ name: 'tls', endpoints, tls: tls as object, logger }).close()
+  for (const tls of [{ authorities }, { authorities, ca: authorities }] as object[])
+    await etcd({ name: 'tls', endpoints, tls, logger }).close()
   t.same(warnings, [{ code: 'STORE_OPTION_IGNORED', option: 'tls.authorities' }])
 })

@@ -15,6 +15,7 @@ import t from 'tap'
 import { startKafka } from '../../packages/server/src/embedded/index.ts'
 import { run } from '../../packages/server/test/cli/quorate.ts'
 import { singleNode } from '../../packages/server/test/cli/single-node.ts'
+import type { Any } from '../../packages/store/src/schema/definition/any.ts'
 
 const issued = await (await makeAuthority()).issue({ name: 'node' })
 const directory = t.testdir({ 'node.crt': issued.certificate, 'node.key': issued.key })
@@ -28,11 +29,11 @@ const traces = [String(pin), issued.key.split('\n')[1]!.slice(0, 10), encoded.sl
 const leaks = (text: string): boolean => traces.some((trace) => text.includes(trace))
 
 /** Each call fails before it connects. */
-const uses: ((secret: any) => unknown)[] = [
+const uses: ((secret: Any) => unknown)[] = [
   ...['key', 'certificate', 'authorities', 'passphrase', 'password'].flatMap((name) => [
-    (secret: any) => tlsFiles({ [name]: secret }),
-    (secret: any) => tcp({ tls: { credentials: { ...issued, [name]: secret } } }),
-    (secret: any) =>
+    (secret: Any) => tlsFiles({ [name]: secret }),
+    (secret: Any) => tcp({ tls: { credentials: { ...issued, [name]: secret } } }),
+    (secret: Any) =>
       openMonitor({ port: 0, tls: { credentials: { ...issued, [name]: secret } } }).then((monitor) =>
         monitor.close(),
       ),
@@ -50,13 +51,13 @@ const uses: ((secret: any) => unknown)[] = [
       url: secret,
       credentials: { accessKeyId: secret, secretAccessKey: secret, sessionToken: secret },
     }),
-  (credentials) => rpcClient({ credentials } as any),
-  (authentication) => serveRpc({ authentication } as any),
+  (credentials) => rpcClient({ credentials } as Any),
+  (authentication) => serveRpc({ authentication } as Any),
   (credentials) => connectStore({}, { peers: [address], credentials }),
   (secret) => openStore({}, { peers: {}, credentials: secret, authentication: secret, transport: secret }),
   (log) => openStore({}, { log }),
   (key) => openStore({}, { path: '', archive: { bucket: directoryBucket(directory), key } }),
-  (users) => startKafka({ users, tls: users, brokers: -1 } as any),
+  (users) => startKafka({ users, tls: users, brokers: -1 }),
   (password) => scramCredential('SCRAM-SHA-256', password),
 ]
 const failureOf = (use: () => unknown): Promise<string> =>
@@ -77,7 +78,7 @@ t.test('no error quotes a secret from an option', async (t) => {
 })
 
 t.test('nor a password that is a number, or part of an address', async (t) => {
-  const password: any = pin
+  const password: Any = pin
   await using client = connectStore({}, { peers: [url] })
   const login = scramLogin({ user: 'al', password, makeNonce: () => 'a' }).begin()
   for (const use of [

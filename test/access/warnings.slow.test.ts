@@ -11,6 +11,7 @@ import { scramMechanism } from '@quorate/transport'
 import { tcp, type TlsCredentials, tlsFiles } from '@quorate/transport-tcp'
 import t, { type Test } from 'tap'
 import { captureWarnings } from '../../packages/store/test/support/warnings.ts'
+import type { Any } from '../../packages/store/src/schema/definition/any.ts'
 
 const [ofNodes, ofClients] = await Promise.all([makeAuthority('Nodes'), makeAuthority('Clients')])
 const credentials = await ofNodes.issue({ name: 'node' })
@@ -33,7 +34,11 @@ function codesOf(t: Test): () => unknown[] {
 const open = (t: Test, options: object, ...listeners: object[]) =>
   openStore(
     {},
-    { path: t.testdir(), ...options, clientListeners: listeners.map((each) => ({ listen, ...each })) },
+    {
+      path: t.testdir(),
+      ...options,
+      clientListeners: listeners.map((each) => Object.assign({ listen }, each)),
+    },
   )
 
 const [isOpen, isIgnored] = ['STORE_LISTENER_OPEN', 'STORE_OPTION_IGNORED']
@@ -192,7 +197,7 @@ t.test('the console takes only a string from identify', async (t) => {
 })
 
 const { authorities, ...own } = credentials
-const ofMonitors: Record<string, [tls: any, listeners: object[], status: number, ...codes: string[]]> = {
+const ofMonitors: Record<string, [tls: Any, listeners: object[], status: number, ...codes: string[]]> = {
   'another transport and a client listener': [tls, [secured], 200, 'STORE_MONITOR_UNCHECKED'],
   'another transport alone': [{ credentials, requireClientCertificate: true }, [], 200],
   'no authorities': [{ credentials: own, requireClientCertificate: false }, [secured], 401],

@@ -12,5 +12,5 @@ export interface TlsTraits {
 
 /** Undefined for every transport but `tcp({ tls })`. */
 export function tlsTraitsOf(transport: object | undefined): TlsTraits | undefined {
-  return (transport as { readonly [tlsTraits]?: TlsTraits } | undefined)?.[tlsTraits]
+  return transport && (Reflect.get(transport, tlsTraits) as TlsTraits | undefined)
 }

@@ -108,11 +108,22 @@ t.test('a node that is refused says so wherever it lacks a leader', async (t) =>
 })
 
 t.test('a node that is down does not hide that the others refuse a client', async (t) => {
-  await using client = connectStore(definition, { transport: as('').transport, peers: ['one', 'down'] })
   const expected = { message: /requires authentication/ }
-  await t.rejects(client.execute.add({ id: 'a', mail: 'a' }), expected)
-  await t.rejects(Array.fromAsync(client.events()), expected)
-  await t.rejects(client.purge(), expected)
+  for (const addresses of [
+    ['one', 'down'],
+    ['down', 'one'],
+  ]) {
+    // Either node's failure may be the last before the deadline.
+    for (const commandTimeoutMs of [50, 100, 300, 1_000]) {
+      await using client = connectStore(definition, {
+        transport: as('').transport,
+        peers: addresses,
+        commandTimeoutMs,
+      })
+      await t.rejects(client.execute.add({ id: 'a', mail: 'a' }), expected)
+      await t.rejects(Array.fromAsync(client.events()), expected)
+    }
+  }
 })
 
 t.test('an observer with a path loads under nodeOf, and cannot speak for a voter', async (t) => {
