@@ -23,8 +23,9 @@ export const processBrokerHeartbeat: Operation = {
   },
   ours(controller, request: object) {
     const answer = controller.run('heartbeat', request)
-    return answer instanceof Refusal
-      ? { errorCode: answer.code, ...unknown }
-      : { errorCode: 'NONE', ...(answer as object) }
+    if (answer instanceof Refusal) return { errorCode: answer.code, ...unknown }
+    // Kafka's response has no such field.
+    const { sessionTimeoutMs: _, ...shared } = answer as Record<string, unknown>
+    return { errorCode: 'NONE', ...shared }
   },
 }
