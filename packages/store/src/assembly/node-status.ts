@@ -3,7 +3,6 @@ import type { StoreError } from '../errors.ts'
 import { healthOf } from '../problems/backend-health.ts'
 import { withCauses } from '../problems/causes.ts'
 import { type HealthView, PartHealth } from '../node/status/part-health.ts'
-import type { Memories } from '../state-machine/commands/transaction.ts'
 import { bounds, type StoreProblem, type Trouble } from '../problems/problem.ts'
 import type { Leadership } from '../protocol/ordering.ts'
 import type { QuorumView } from '../protocol/quorum-view.ts'
@@ -42,8 +41,6 @@ export interface NodeStatusOptions extends Pick<
   readonly catchUp: CatchUp
   readonly disk: DiskGuard | undefined
   readonly meter: StoreMeter | undefined
-  /** Those of this node's leadership, if it leads. */
-  readonly memories: () => Memories | undefined
   /** Called with each periodic check. */
   readonly onCheck: () => void
 }
@@ -81,7 +78,7 @@ export class NodeStatus {
   constructor(options: NodeStatusOptions) {
     this.#options = options
     this.periodic = new PeriodicHealth(options, options.meter)
-    this.parts = new PartHealth(options.engine.root.definition, () => this.#healthView())
+    this.parts = new PartHealth(options.engine.definition, () => this.#healthView())
     this.#members = new MemberStatuses(options)
     this.#vitals = new Vitals(options)
     const { machine, logger } = options
@@ -238,12 +235,10 @@ export class NodeStatus {
   #healthView(): HealthView | undefined {
     const { ordering, engine, replica, clock } = this.#options
     if (!this.isReady || isObserver(ordering.members?.view())) return undefined
-    const memories = this.#options.memories()
     return {
       image: engine.imageOf(replica.folded.state),
       nowMs: clock.now(),
-      isLeader: memories !== undefined,
-      memory: (part) => memories?.get(engine.root)?.get(part) as never,
+      isLeader: this.#leadership?.isOwn === true,
     }
   }
 

@@ -14,7 +14,7 @@ import type {
   RecordOf,
   RowChanges,
 } from '../schema/definition/parts.ts'
-import type { CommandPlan, ScopePlan, Slot } from '../schema/definition/plan.ts'
+import type { CommandPlan, Slot } from '../schema/definition/plan.ts'
 import { StoreError, upgradePending } from '../errors.ts'
 import { type Compiled, compile, explained } from './apply/compiled.ts'
 import { RecordApplier } from './apply/record-applier.ts'
@@ -207,9 +207,8 @@ export class Engine<D extends Definition = Definition> {
     ) as RowChanges<D>
   }
 
-  /** The top level of the definition. */
-  get root(): ScopePlan {
-    return this.#compiled.plan.root
+  get definition(): Definition {
+    return this.#compiled.plan.root.definition
   }
 
   /** The parts that have records. */

@@ -66,8 +66,8 @@ export const brokerBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'lifecycle/lifecycle-driver.ts',
-        find: 'this.#renewSession(sentMs)',
-        replace: 'this.#renewSession(clock.now())',
+        find: 'this.#renewSession(sentMs,',
+        replace: 'this.#renewSession(clock.now(),',
       },
     ],
   },

@@ -53,7 +53,7 @@ export class CommandExecutor {
   readonly memory: MemoryGuard
   readonly #options: CommandExecutorOptions
   readonly #turn = new Turn(() => this.#endTurn())
-  readonly memories: Memories = new Map()
+  readonly #memories: Memories = new Map()
   readonly #pending: PendingCommands
   readonly #sent: SentBatches
   readonly #room: BatchRoom
@@ -213,7 +213,7 @@ export class CommandExecutor {
       const entities = calls?.entities.sourceFor(waiting, this.#newest.offset)
       const leading = new CallContext(
         this.#options,
-        this.memories,
+        this.#memories,
         this.#schemas.others,
         batch.now,
         request,

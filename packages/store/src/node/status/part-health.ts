@@ -1,5 +1,4 @@
-import type { Definition, Image, Memory } from '../../schema/definition/parts.ts'
-import type { Any } from '../../schema/definition/any.ts'
+import type { Definition, Image } from '../../schema/definition/parts.ts'
 import type { Trouble } from '../../problems/problem.ts'
 
 /** What a {@link HealthCheck} may read. */
@@ -9,8 +8,6 @@ export interface HealthView<D extends Definition = Definition> {
   /** On the monotonic clock. */
   readonly nowMs: number
   readonly isLeader: boolean
-  /** The leader's state of a `memory()`, once a command has used it; `undefined` on other nodes. */
-  readonly memory: <Value extends object>(part: Memory<Value, Any>) => Value | undefined
 }
 
 /** A monitor serves it as `quorate_${name}`. */
