@@ -31,6 +31,11 @@ export class ReaderProgress {
   /** Oldest first. */
   readonly #waits = new Set<Wait>()
   #offset = 0
+  /**
+   * Added to a session for readers that have proved slow, and not hung, since the broker last served. Giving up changes the metadata
+   * again, so brokers that are all slow would otherwise pass their leaderships around forever.
+   */
+  #graceMs = 0
 
   constructor(options: ReaderProgressOptions) {
     this.#options = options
@@ -50,10 +55,12 @@ export class ReaderProgress {
   caughtUp(offset: Offset, state: BrokerStateName): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     const end = (): void => {
-      this.#waits.delete(wait)
+      if (!this.#waits.delete(wait)) return
+      const serves = state !== 'starting' && !wait.hasGivenUp
+      this.#graceMs = serves ? 0 : 2 * (this.#options.clock.now() - wait.sinceMs)
       resolve()
     }
-    const wait = { offset, state, sinceMs: this.#options.clock.now(), end, hasGivenUp: false }
+    const wait: Wait = { offset, state, sinceMs: this.#options.clock.now(), end, hasGivenUp: false }
     this.#waits.add(wait)
     this.#options.reached(offset).then(end, reject)
     this.advance(this.#offset)
@@ -69,7 +76,10 @@ export class ReaderProgress {
       wait.end()
       return false
     }
-    if (wait.hasGivenUp || !blocksPartitions(this.#offset >= wait.offset)) return wait.hasGivenUp
+    if (wait.hasGivenUp) return true
+    const isFailing = this.#offset >= wait.offset
+    if (!isFailing && clock.now() - wait.sinceMs < sessionTimeoutMs + this.#graceMs) return false
+    if (!blocksPartitions(isFailing)) return false
     const code: BrokerErrorCode = 'BROKER_NOT_SERVING'
     logger.warn(
       { code, offset: wait.offset },

@@ -1,4 +1,4 @@
-import { raceSignal, silentLogger } from '@quorate/base'
+import { raceSignal, silentLogger, sleep } from '@quorate/base'
 import { waitingOf } from '@quorate/controller/internal'
 import t from 'tap'
 import type { DeltaPublisher } from '../../src/index.ts'
@@ -60,6 +60,20 @@ t.test(
     t.same([roles, partitions.size, serving], [{ good: 'follower', new: 'leader' }, 2, true])
   },
 )
+
+for (const firstMs of [0, 3_500])
+  t.test(`brokers whose readers are all slow serve, after a first call of ${firstMs} ms`, async (t) => {
+    const { cluster, clock, stop } = await openOwnData(t, two)
+    await stop(13, 12, 11)
+    for (const id of [11, 12, 13]) {
+      const read = (_: unknown, { signal }: { signal: AbortSignal }) =>
+        sleep(clock, cluster.broker(id).state === 'starting' ? firstMs : 3_500, signal)
+      await cluster.start(id, { logger: silentLogger, readers: [{ name: 'slow', read }] })
+    }
+    await t.resolves(
+      cluster.until(() => cluster.brokers.every(({ serving }) => serving), firstMs > 0 ? 12_000 : 30_000),
+    )
+  })
 
 t.test("a broker uses the controller's lower session timeout, and warns once", async (t) => {
   const warnings: object[] = []
