@@ -13,6 +13,7 @@ import { rpcClient, scramCredential, scramLogin, serveRpc } from '@quorate/trans
 import { tcp, tlsFiles } from '@quorate/transport-tcp'
 import t from 'tap'
 import { startKafka } from '../../packages/server/src/embedded/index.ts'
+import { describeFailure } from '../../packages/server/src/cli/failure.ts'
 import { run } from '../../packages/server/test/cli/quorate.ts'
 import { singleNode } from '../../packages/server/test/cli/single-node.ts'
 import type { Any } from '../../packages/store/src/schema/definition/any.ts'
@@ -144,8 +145,21 @@ t.test('no command prints a secret from a variable, a flag or a file', async (t)
     await attempt(['format', '--config', file, '--cluster-id', 'a'])
     await attempt(['start', '--config', file])
   }
-  await attempt(['users', 'list'], { BOOTSTRAP: url })
+  for (const BOOTSTRAP of [url, `al:${pin}@${address}`, `al:${pin}@127.0.0.1`])
+    await attempt(['users', 'list'], { BOOTSTRAP })
   await attempt(['users', 'list'], { COMMAND_CONFIG: `username: al\npassword: ${pin}` })
   t.same(printed.filter(leaks), [])
   t.match(printed.join(), /ARCHIVE_KEY is not/)
+})
+
+t.test('the error of a command keeps text that only resembles a login', async (t) => {
+  for (const text of [
+    '{"id":1,"mail":"ann@example.com"}',
+    'customer:ann@example.com',
+    'Node:emailAddress=ann@example.com',
+    '1@one:9093,2@two:9093',
+    'http://host:9000/backups/shop@2',
+    'file:///app/node_modules/@shop/store.js',
+  ])
+    t.match(Object.values(describeFailure(new Error(`cannot use ${text}`))).join(), text)
 })

@@ -1,3 +1,9 @@
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { connect, createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream'
 import { openStore, type Store } from '@quorate/store'
 import { startProxy, until } from '@quorate/testkit'
 import { type EtcdServers, findEtcd, notInstalled, startEtcd } from '@quorate/testkit/etcd'
@@ -28,6 +34,21 @@ t.test('a store opens while its first endpoint is down or silent', { skip }, asy
   await using proxy = await startProxy({ host: '127.0.0.1', port: Number(running[0]?.split(':')[1]) })
   proxy.silenceAt = 'HTTP/2'
   await using store = await open({ endpoints: [down, `127.0.0.1:${proxy.port}`, ...running] })
+  t.equal(await store.execute.add(a), 1)
+})
+
+t.test('an endpoint can be a socket with @ in its path', { skip }, async (t) => {
+  await using servers = await startWith()
+  // The test's own directory is too long for a socket.
+  const directory = mkdtempSync(join(tmpdir(), 'etcd@'))
+  const port = Number(servers.endpoints[0]?.split(':')[1])
+  const relay = createServer((socket) => pipeline(socket, connect(port, '127.0.0.1'), socket, () => {}))
+  t.teardown(() => {
+    relay.close()
+    rmSync(directory, { recursive: true })
+  })
+  await once(relay.listen(`${directory}/socket`), 'listening')
+  await using store = await open({ endpoints: [`unix:${directory}/socket`] })
   t.equal(await store.execute.add(a), 1)
 })
 

@@ -17,7 +17,7 @@ export function parseAddress(address: Address): HostAndPort {
   if (host === undefined || port > 65_535) {
     throw new TransportError(
       'TRANSPORT_ADDRESS_INVALID',
-      redact(`"${address}" is not host:port with a port of at most 65535, IPv6 in brackets`),
+      `"${redact(address)}" is not host:port with a port of at most 65535, IPv6 in brackets`,
     )
   }
   return { host, port }

@@ -1,7 +1,7 @@
 import { isInstance } from '@quorate/base'
 import { Refusal } from '@quorate/store'
 import { CommanderError } from 'commander'
-import { redact } from '@quorate/base/internal'
+import { redactMessage } from '@quorate/base/internal'
 import { loginFailureOf } from '../admin/controllers.ts'
 import { ServerError } from '../errors.ts'
 import { escapeControls } from '../render/escape.ts'
@@ -39,7 +39,7 @@ export function describeFailure(error: unknown, isOfStore = false): Failure {
 
 /** `error CODE: what. What to do.` on one line, whatever line breaks its parts have. */
 function failureLine(code: string, what: string, action: string): string {
-  return `error ${code}: ${sentence(redact(what))} ${sentence(action)}`
+  return `error ${code}: ${sentence(redactMessage(what))} ${sentence(action)}`
 }
 
 /** `text` on one line, with a full stop unless it ends with a mark of its own. */

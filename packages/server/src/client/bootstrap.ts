@@ -1,3 +1,4 @@
+import { redact } from '@quorate/base/internal'
 import type { Address } from '@quorate/transport'
 import { address } from '../config/schema.ts'
 import { ServerError } from '../errors.ts'
@@ -13,7 +14,7 @@ export function parseBootstrap(list: string): readonly Address[] {
   if (wrong === undefined) return addresses
   throw new ServerError(
     'BOOTSTRAP_INVALID',
-    `"${wrong}" is not an address`,
+    `"${redact(wrong)}" is not an address`,
     'Set --bootstrap or BOOTSTRAP to a comma-separated list of host:port',
   )
 }
