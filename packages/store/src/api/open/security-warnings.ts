@@ -34,7 +34,12 @@ export function warnIfHalfSecured(options: ValidOptions): void {
   const hasPasswords = listeners.some(({ authentication }) => authentication?.mechanisms?.length)
   const warnOfOpen = (listen: Address, why: string): void => {
     const address = redact(listen)
-    const message = `the listener at ${address} ${why}. If it is open on purpose, name its transport, as in \`transport: tcp()\``
+    // A plain `tcp()` would take the inherited TLS from the listener.
+    const declaration =
+      options.kind === 'member' && options.transport
+        ? "repeat the node's `transport` in its options"
+        : 'name its transport, as in `transport: tcp()`'
+    const message = `the listener at ${address} ${why}. If it is open on purpose, ${declaration}`
     options.logger.warn({ code: 'STORE_LISTENER_OPEN', address }, message)
   }
   for (const listener of listeners) {
