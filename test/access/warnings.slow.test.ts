@@ -2,6 +2,7 @@
 // Own process: it changes the environment.
 import { writeFileSync } from 'node:fs'
 import { Agent, get } from 'node:https'
+import type { TLSSocket } from 'node:tls'
 import { silentLogger, sleep, systemClock } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { type Monitor, openMonitor } from '@quorate/monitor'
@@ -88,6 +89,12 @@ for (const [name, [node, listeners, ...expected]] of Object.entries(cases))
     for (const { message } of warnings) t.match(message, /127\.0\.0\.1:\d/)
   })
 
+t.test('the way to declare an open listener keeps its TLS', async (t) => {
+  const warnings = captureWarnings(t)
+  await using _ = await open(t, { ...member, ...secured }, {})
+  t.match(warnings, [{ message: /on purpose, repeat the node's `transport`/ }])
+})
+
 t.test('an unusable renewal is a warning without a logger, and a usable one is none', async (t) => {
   const codes = codesOf(t)
   const directory = t.testdir({ ...credentials })
@@ -141,11 +148,13 @@ const trustsBoth = {
 }
 /** It resumes sessions where it can. */
 const agent = new Agent({ ca: ofNodes.certificate })
+let wasResumed = false
 const statusOf = ({ address }: Monitor, { certificate: cert, key }: TlsCredentials) =>
   new Promise((resolve, reject) => {
-    get(`https://${address}/api/tables`, { agent, cert, key }, (response) =>
-      resolve(response.resume().statusCode),
-    ).on('error', reject)
+    get(`https://${address}/api/tables`, { agent, cert, key }, (response) => {
+      wasResumed = (response.socket as TLSSocket).isSessionReused()
+      resolve(response.resume().statusCode)
+    }).on('error', reject)
   })
 
 t.test(
@@ -176,7 +185,15 @@ t.test(
     await store.barrier()
     for (const admitted of [ann, credentials, scraper, scraper])
       t.equal(await statusOf(monitor, admitted), 200)
-    for (const refused of [eve, await below(ofClients, 'Intermediate'), await below(ofClients, 'Nodes')])
+    t.ok(wasResumed, 'a scraper resumes its session')
+    for (const refused of [
+      eve,
+      eve,
+      {},
+      {},
+      await below(ofClients, 'Intermediate'),
+      await below(ofClients, 'Nodes'),
+    ])
       t.equal(await statusOf(monitor, refused).catch(() => 401), 401)
     current = credentials
     t.equal(await statusOf(monitor, ann), 401)

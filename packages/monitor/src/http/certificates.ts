@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto'
+import { randomBytes, X509Certificate } from 'node:crypto'
 import type { DetailedPeerCertificate, Server, TLSSocket } from 'node:tls'
 import { isInstance } from '@quorate/base'
 import { tlsTraitsOf } from '@quorate/base/internal'
@@ -13,18 +13,38 @@ export interface CertificateRule {
 }
 
 const maxChainLength = 16
+const maxResumableClients = 256
 
-const presented = new WeakMap<TLSSocket, DetailedPeerCertificate | undefined>()
+const chains = new WeakMap<TLSSocket, readonly X509Certificate[] | undefined>()
 
 /**
  * Node.js drops a client's intermediates before it emits `secureConnection`. `keylog` is the only earlier event that has the socket.
  * A runtime without it needs the intermediates among the `authorities`.
  */
 export function keepClientChains(server: Server): void {
+  const presented = new WeakMap<TLSSocket, DetailedPeerCertificate | undefined>()
+  // A resumed session has only the client's own certificate, so the chains are kept by its fingerprint.
+  const resumable = new Map<string, readonly X509Certificate[]>()
   server.on('keylog', (_, socket) => {
     if (presented.has(socket)) return
     presented.set(socket, undefined)
-    socket.prependOnceListener('secure', () => presented.set(socket, socket.getPeerCertificate(true)))
+    socket.prependOnceListener('secure', () => {
+      if (!socket.isSessionReused()) presented.set(socket, socket.getPeerCertificate(true))
+    })
+  })
+  server.prependListener('secureConnection', (socket) => {
+    const fingerprint = socket.authorized ? socket.getPeerX509Certificate()?.fingerprint256 : undefined
+    if (fingerprint === undefined) return
+    const leaf = presented.get(socket)
+    if (leaf !== undefined) {
+      if (resumable.size >= maxResumableClients) {
+        // No session may outlive its chain.
+        server.setTicketKeys(randomBytes(48))
+        resumable.clear()
+      }
+      resumable.set(fingerprint, chainOf(leaf))
+    }
+    chains.set(socket, resumable.get(fingerprint))
   })
 }
 
@@ -34,7 +54,7 @@ export function certifiedPrincipal(
   rules: readonly CertificateRule[],
 ): Principal | undefined {
   if (!socket.authorized) return undefined
-  const chain = chainOf(presented.get(socket) ?? socket.getPeerCertificate(true))
+  const chain = chains.get(socket) ?? chainOf(socket.getPeerCertificate(true))
   const identity = peerIdentity(socket)
   if (identity === undefined || isInstance(identity, Error)) return undefined
   return (

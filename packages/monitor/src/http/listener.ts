@@ -112,9 +112,7 @@ function secureServer(
       ca: authorities ?? [],
       minVersion,
       ciphers: 'ECDHE+AESGCM:ECDHE+CHACHA20',
-      // A resumed session lacks the client's intermediates, which `certifiedPrincipal` needs.
-      secureOptions:
-        constants.SSL_OP_NO_RENEGOTIATION | (authorities === undefined ? 0 : constants.SSL_OP_NO_TICKET),
+      secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
     })
   const read = (): TlsCredentials => {
     const credentials = typeof source === 'function' ? source() : source
