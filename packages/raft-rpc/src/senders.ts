@@ -26,7 +26,8 @@ export class Senders {
     if (principal === anonymous && this.#nodeOf === undefined) return
     const sender = senderOf(request)
     if (sender === undefined) return
-    if (this.#nodeOf !== undefined && this.#nodeOf(principal) !== sender.nodeId && !this.#observes(request))
+    const isUnmapped = this.#nodeOf !== undefined && this.#nodeOf(principal) !== sender.nodeId
+    if (isUnmapped && !this.#observes(request))
       throw new RpcError('RPC_NOT_AUTHORIZED', `${principal} is not node ${sender.nodeId}`)
     const bound = this.#bound.get(peer)
     if (bound !== undefined && !isSame(bound, sender))
@@ -35,6 +36,7 @@ export class Senders {
         `this connection is bound to node ${bound.nodeId} and its directory`,
       )
     if (bound?.directoryId === undefined) this.#bound.set(peer, sender)
+    this.#hooks?.onAdmitted(sender.nodeId, isUnmapped)
   }
 
   #observes(request: RaftRequest): boolean {

@@ -92,6 +92,7 @@ export async function openMember(
       firstLoad,
       link: commands,
       refusal: () => access.refusal,
+      isExempt: (other) => access.isExempt(other),
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),
       restoreWatch,

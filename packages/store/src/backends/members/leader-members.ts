@@ -8,6 +8,7 @@ export async function answerOnLeader(
   raft: RaftNode,
   peers: Readonly<Record<number, Address>>,
   request: MembersRequest,
+  isExempt?: (id: number) => boolean,
 ): Promise<MembersReply> {
   try {
     // The leader votes already, and is not among its own replicas.
@@ -15,6 +16,9 @@ export async function answerOnLeader(
       return { answer: null }
     const waitsFor = missingFor(raft, request)
     if (waitsFor !== undefined) return { waitsFor }
+    // Its fetches would be refused from then on, and commits could wait for it for ever.
+    if (request.do === 'add' && isExempt?.(request.id))
+      return { refused: `\`nodeOf\` does not know node ${request.id}, so it cannot vote`, isUnknown: false }
     const answer = await perform(raft, peers, request)
     return answer === undefined ? { answer: null } : { answer }
   } catch (error) {

@@ -21,6 +21,8 @@ export interface QuorumMembersOptions {
   readonly signal: AbortSignal
   readonly ask: (leaderId: number, request: Uint8Array) => Promise<Uint8Array>
   readonly whyNoLeader: () => string | undefined
+  /** Whether `nodeOf` admits node `id` only as an observer. */
+  readonly isExempt: ((id: number) => boolean) | undefined
 }
 
 /** Lists and changes the members of a quorum, through its leader. */
@@ -68,10 +70,10 @@ export class QuorumMembers implements Members {
   }
 
   async #ask(request: MembersRequest): Promise<MembersReply> {
-    const { raft, peers, ask } = this.#options
+    const { raft, peers, ask, isExempt } = this.#options
     const { leaderId } = raft.leadership
     if (leaderId === undefined) return { elsewhere: true }
-    if (leaderId === raft.id) return answerOnLeader(raft, peers, request)
+    if (leaderId === raft.id) return answerOnLeader(raft, peers, request, isExempt)
     return exchange(request, (bytes) => ask(leaderId, bytes))
   }
 }

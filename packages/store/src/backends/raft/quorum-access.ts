@@ -8,10 +8,14 @@ export const drawnIds = { first: 2 ** 30, count: 2 ** 30 } as const
 /** Milliseconds for which a refusal explains the lack of a leader. Raft repeats its requests sooner. */
 const refusalLifeMs = 10_000
 
+/** Beyond this many, the observer that has been silent for longest is forgotten. */
+const maxExemptObservers = 16_384
+
 /** Exempts observers from `nodeOf`, and remembers why other nodes refuse this one. */
 export class QuorumAccess implements QuorumHooks {
   readonly #clock: Clock
   readonly #mayVote: (id: number) => boolean
+  readonly #exempt = new Set<number>()
   #last: { readonly to: number; readonly error: Error; readonly atMs: number } | undefined
 
   constructor(clock: Clock, mayVote: (id: number) => boolean) {
@@ -21,6 +25,17 @@ export class QuorumAccess implements QuorumHooks {
 
   isUnnamedObserver(id: number): boolean {
     return id >= drawnIds.first && !this.#mayVote(id)
+  }
+
+  onAdmitted(id: number, isExempt: boolean): void {
+    this.#exempt.delete(id)
+    if (isExempt) this.#exempt.add(id)
+    if (this.#exempt.size > maxExemptObservers) this.#exempt.delete(this.#exempt.values().next().value!)
+  }
+
+  /** Whether the last request of node `id` needed the exemption, which it would lose as a voter. */
+  isExempt(id: number): boolean {
+    return this.#exempt.has(id)
   }
 
   onFailure(to: number, error: unknown): void {

@@ -48,6 +48,8 @@ export interface RaftOrderingOptions {
   ) => RaftNode
   /** Why another node has recently refused this one, if any has. */
   readonly refusal?: () => string | undefined
+  /** Whether `nodeOf` admits node `id` only as an observer. */
+  readonly isExempt?: (id: number) => boolean
   /** Started with the node. @default none */
   readonly scrubber?:
     | {

@@ -109,6 +109,7 @@ export class RaftOrdering implements Ordering {
       signal: this.#closing.signal,
       ask: (to, request) => this.ask(to, request),
       whyNoLeader: () => this.#whyNoLeader,
+      isExempt: this.#options.isExempt,
     })
   }
 
@@ -263,7 +264,9 @@ export class RaftOrdering implements Ordering {
         case messageType.leader:
           return encodeLeader(leaderOf(this.raft, peers, asksForVoters(request)))
         case messageType.members:
-          return encodeMembersReply(await answerOnLeader(this.raft, peers, decodeMembersRequest(request)))
+          return encodeMembersReply(
+            await answerOnLeader(this.raft, peers, decodeMembersRequest(request), this.#options.isExempt),
+          )
         default:
           return answer(request, asker)
       }

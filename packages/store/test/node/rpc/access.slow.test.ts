@@ -136,6 +136,12 @@ t.test('an observer with a path loads under nodeOf, and cannot speak for a voter
   await observer.barrier()
   t.ok(observer.image.users.get('other-tenant'))
   await t.rejects(observer.members.join(), refused)
+  const drawn = (await first.members.list()).find(({ id }) => id >= 2 ** 30)!
+  for (const node of nodes)
+    await t.rejects(node.members.add(drawn.id, 'observer'), {
+      code: 'STORE_MEMBERS_REFUSED',
+      message: /nodeOf/,
+    })
 
   // A voter whose id looks drawn, and which `peers` does not list.
   const id = 2 ** 30 + 5
@@ -170,6 +176,8 @@ t.test('an observer with a path loads under nodeOf, and cannot speak for a voter
     { type: 'begin-quorum-epoch', clusterId: 'store', epoch: 0, leaderId: id + 1, voterId: 1 } as const,
   ])
     await t.rejects(raw.request(1, request, { timeoutMs: 1_000 }), /is not node/)
+  await first.members.remove(id)
+  await t.resolves(first.members.add(id, 'late'))
   await first.members.remove(id)
 })
 
