@@ -5,6 +5,9 @@ import type { Controllers } from './controllers.ts'
 
 const maxNamedAcls = 20
 
+/** Starts each warning of {@link unmatchableAcls}, for scripts. */
+const unmatchable = { code: 'ACL_UNMATCHABLE' } as const
+
 /** Names the ACLs that the principals of a removal still have. */
 export async function remainingAcls(
   { execute }: Controllers,
@@ -32,7 +35,9 @@ export async function remainingAcls(
 /** Says which parts of new ACLs no request can match. The cluster stores them all the same, as Kafka does. */
 export function unmatchableAcls(acls: readonly ShownAcl[]): readonly string[] {
   const faults = acls.flatMap((acl) => [hostFault(acl), principalFault(acl), resourceFault(acl)])
-  return [...new Set(faults)].filter((fault) => fault !== undefined)
+  return [...new Set(faults)]
+    .filter((fault) => fault !== undefined)
+    .map((fault) => `${unmatchable.code}: ${fault}`)
 }
 
 function hostFault({ host }: ShownAcl): string | undefined {

@@ -88,7 +88,8 @@ t.test('acls add warns of an ACL that can match nothing', async (t) => {
     ['--topic', ['a*'], ['*', 'a.b_c-d']],
   ] as const) {
     const add = (value: string) => quorate('acls add --deny-principal User:x --group a*', flag, value)
-    for (const value of useless) t.match(await add(value), { code: 0, stderr: /matches/ }, value)
+    for (const value of useless)
+      t.match(await add(value), { code: 0, stderr: /ACL_UNMATCHABLE: .*matches/ }, value)
     for (const value of useful) t.match(await add(value), quiet, value)
   }
 })
