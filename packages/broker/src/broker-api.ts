@@ -35,7 +35,8 @@ export interface Broker extends AsyncDisposable {
    * A caller that erases nothing may ignore the promise.
    *
    * @throws TypeError at once, without `isCaughtUp` or for invalid arguments. It rejects with BROKER_REPLICA_RESUMED, BROKER_CLOSED
-   *   or the signal's reason
+   *   or the signal's reason. With `hasLostData`, a shard server also waits for the replica's running callback, and rejects with
+   *   BROKER_SHARD_BUSY after `maxLagMs`
    */
   suspend(
     partition: PartitionName,

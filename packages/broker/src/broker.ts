@@ -152,6 +152,7 @@ export class ClusterBroker implements Broker {
         brokerId: id,
         partitions: reported,
         onChange: (partition) => this.#suspensionChanged(partition),
+        untilUnused: (partition) => shards?.untilUnused(partition),
       })
     const directories: DirectoryAssignments = new DirectoryAssignments({
       offline: this.#records?.failures ?? this.#suspensions,

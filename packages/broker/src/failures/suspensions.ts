@@ -38,6 +38,8 @@ export interface SuspensionsOptions {
   readonly partitions: Pick<LocalPartitions, 'get'>
   /** There is something to report. */
   readonly onChange: (partition: PartitionName) => void
+  /** Resolves when no callback of a shard server uses the suspended replica. */
+  readonly untilUnused: (partition: PartitionName) => Promise<void> | undefined
 }
 
 interface Suspension extends PartitionName {
@@ -97,7 +99,13 @@ export class Suspensions implements OfflineReplicas, DeltaPublisher {
       })
       this.#options.onChange({ topicId, partitionId })
     }
-    return handled(raceSignal(this.#all.get(key)!.recorded.promise, signal))
+    const suspension = this.#all.get(key)!
+    return handled(
+      raceSignal(
+        hasLostData ? handled(this.#untilErasable(suspension)) : suspension.recorded.promise,
+        signal,
+      ),
+    )
   }
 
   resume(partition: PartitionName): void {
@@ -105,8 +113,7 @@ export class Suspensions implements OfflineReplicas, DeltaPublisher {
     const found = this.#all.get(partitionKey(topicId, partitionId))
     if (found === undefined) return
     found.isResumed = true
-    const message = `suspend: partition ${partitionId} of topic id ${topicId} was resumed first; do not erase its replica`
-    found.recorded.reject(new BrokerError('BROKER_REPLICA_RESUMED', message, { topicId, partitionId }))
+    found.recorded.reject(resumedFirst(found))
     this.#options.onChange(found)
   }
 
@@ -151,10 +158,20 @@ export class Suspensions implements OfflineReplicas, DeltaPublisher {
     for (const { recorded } of this.#all.values()) recorded.reject(this.#closed())
   }
 
+  async #untilErasable(suspension: Suspension): Promise<void> {
+    await Promise.all([suspension.recorded.promise, this.#options.untilUnused(suspension)])
+    if (suspension.isResumed) throw resumedFirst(suspension)
+  }
+
   #closed(): BrokerError {
     const message = `suspend: broker ${this.#options.brokerId} stopped before the controller recorded the suspension`
     return new BrokerError('BROKER_CLOSED', message)
   }
+}
+
+function resumedFirst({ topicId, partitionId }: PartitionName): BrokerError {
+  const message = `suspend: partition ${partitionId} of topic id ${topicId} was resumed first; do not erase its replica`
+  return new BrokerError('BROKER_REPLICA_RESUMED', message, { topicId, partitionId })
 }
 
 /** Only a caller that erases the replica needs the outcome. */

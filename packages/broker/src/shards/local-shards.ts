@@ -100,6 +100,20 @@ export class LocalShards implements DeltaPublisher {
     if (this.#options.isSuspended(partition)) this.leaderOf(partition)?.close()
   }
 
+  /** Waits for the callbacks that began before a suspension. The limit frees one that awaits the suspension itself. */
+  async untilUnused({ topicId, partitionId }: PartitionName): Promise<void> {
+    const { clock, maxLagMs } = this.#options
+    const expired = Promise.withResolvers<never>()
+    const cancel = clock.setTimer(maxLagMs, () => {
+      const message = `suspend: a callback still uses partition ${partitionId} of topic id ${topicId}; do not erase its replica, and do not await suspend inside write, read or accept`
+      expired.reject(new BrokerError('BROKER_SHARD_BUSY', message, { topicId, partitionId }))
+    })
+    // The lock does not count a callback until its first `await`, and the caller may be that callback.
+    await Promise.resolve()
+    const idle = this.#shards.get(partitionKey(topicId, partitionId))?.lock.idle()
+    await Promise.race([idle, expired.promise]).finally(cancel)
+  }
+
   servingChanged(): void {
     for (const { leader } of this.#shards.values()) leader?.wake()
   }

@@ -66,6 +66,25 @@ t.test('a leader that has not learned of an election confirms no read and no wri
   t.equal(system.valueOn(13), 'ab')
 })
 
+t.test('a replica is not erased under a running callback', async (t) => {
+  const { system, cluster, clock, partition } = await open(t)
+  const slowly = () => sleep(clock, 200).then(() => system.valueOn(11))
+  const read = system.servers.get(11)!.read(partition(), slowly)
+  await clock.advance(50)
+  await clock.settle(cluster.broker(11).suspend(partition(), { hasLostData: true }))
+  system.disks.get(11)!.counters.clear()
+  t.equal(await clock.settle(read), 'a')
+
+  await clock.advance(300)
+  const server = system.servers.get(12)!
+  const suspend = () => server.broker.suspend(partition(), { hasLostData: true })
+  const selfWaiting = t.rejects(server.read(partition(), suspend), { code: 'BROKER_SHARD_BUSY' })
+  await clock.advance(100)
+  const resumed = t.rejects(suspend(), { code: 'BROKER_REPLICA_RESUMED' })
+  server.broker.resume(partition())
+  await clock.settle(Promise.all([selfWaiting, resumed]))
+})
+
 t.test('a write waits for a follower that may have joined the ISR', async (t) => {
   const { system, cluster, clock, partition } = await open(t, [11, 12])
   await clock.settle(system.move(0, [11, 12, 13]))
