@@ -39,9 +39,12 @@ export class PartHealth implements HealthReport {
   readonly #view: () => HealthView | undefined
   #checks: readonly HealthCheck[] | undefined
 
-  /** @param view - returns `undefined` while this node must not report, as when its image may be stale */
-  constructor(definition: Definition, view: () => HealthView | undefined) {
-    this.#factories = Object.values(definition).flatMap(
+  /**
+   * @param definition - a program's own state machine has none
+   * @param view - returns `undefined` while this node must not report, as when its image may be stale
+   */
+  constructor(definition: Definition | undefined, view: () => HealthView | undefined) {
+    this.#factories = Object.values(definition ?? {}).flatMap(
       (part) => (Reflect.get(part, createHealthCheck) as (() => HealthCheck) | undefined) ?? [],
     )
     this.#view = view
