@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { ServerError } from '../errors.ts'
 import { renderTable } from '../render/table.ts'
 import { chunks } from './chunks.ts'
+import { isApplication } from '../client/broker-storage.ts'
 import { pages } from '../client/pages.ts'
 import type { Controllers } from './controllers.ts'
 import { refusalFields, refusalOf } from './outcome.ts'
@@ -68,16 +69,19 @@ export async function listReassignments({ read }: Controllers): Promise<Reassign
  * If any entry is invalid, nothing is started and only the invalid entries are returned.
  *
  * @param options.throttle - bytes per second for each broker of these reassignments, and of those in progress
+ * @param options.warn - receives a warning if the throttle has no effect on a broker
  */
 export async function startReassignment(
   controllers: Controllers,
   wanted: readonly WantedReplicas[],
-  { throttle }: { readonly throttle?: number | undefined } = {},
+  {
+    throttle,
+    warn,
+  }: { readonly throttle?: number | undefined; readonly warn?: ((text: string) => void) | undefined } = {},
 ): Promise<Reassigned> {
   const before = await partitionsOf(controllers, wanted)
-  const registered = new Set(
-    (await controllers.execute.describeCluster()).brokers.map(({ brokerId }) => brokerId),
-  )
+  const cluster = await controllers.execute.describeCluster()
+  const registered = new Map(cluster.brokers.map((broker) => [broker.brokerId, broker]))
   const refused = wanted.flatMap(({ topic, partition, replicas }) => {
     const name = nameOf(topic, partition)
     const refusal = (error: string, why: string) => [
@@ -108,6 +112,11 @@ export async function startReassignment(
       return { topic, partition, from: without(replicas, addingReplicas), to }
     })
     await throttleMoves(controllers, [...begun, ...added], throttle)
+    const own = [...new Set(added.flatMap(({ to }) => to))].filter((id) => isApplication(registered.get(id)!))
+    if (own.length > 0)
+      warn?.(
+        `--throttle limits nothing on brokers that copy their own data (${own.join(', ')}); limit the copies in the application`,
+      )
   }
   return alter(controllers, wanted, before)
 }

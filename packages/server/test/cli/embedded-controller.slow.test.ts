@@ -12,7 +12,8 @@ import { run } from './quorate.ts'
 t.test("the commands and the monitor serve an application's controller", async (t) => {
   const opened = closers()
   t.teardown(() => opened.closeAll())
-  const root = t.testdir()
+  const partitions = [{ topic: 'of-2', partition: 0, replicas: [11, 12] }]
+  const root = t.testdir({ 'moves.json': JSON.stringify({ version: 1, partitions }) })
   const [address, listen, own] = [await freeAddress(), await freeAddress(), await freeAddress()]
   const monitor = opened.add(
     await openMonitor({ host: listen.split(':')[0]!, port: Number(listen.split(':')[1]) }),
@@ -44,6 +45,9 @@ t.test("the commands and the monitor serve an application's controller", async (
     configs,
   }))
   await store.execute.createTopics({ topics })
+  const move = (...flags: string[]) => quorate('reassign', 'start', `${root}/moves.json`, ...flags)
+  t.has(await move(), { code: 0, stderr: '' })
+  t.match(await move('--throttle', '1'), { code: 0, stderr: /--throttle limits nothing .* \(11, 12\)/ })
   await brokers[1]!.close()
   const gauges = /controller_offline_partitions 1\n[^]*controller_under_min_isr_partitions 2\n/
   await t.resolves(

@@ -41,7 +41,7 @@ export function addReassignCommands(program: Command, terminal: Terminal): void 
       requestAction(
         terminal,
         async (client, file: string | undefined, options: FileOptions) =>
-          startReassignment(client, await wantedIn(file, options), options),
+          startReassignment(client, await wantedIn(file, options), { ...options, warn: terminal.warn }),
         { view: reassignedView, outcomes: ({ partitions }) => partitions },
       ),
     )
