@@ -16,7 +16,11 @@ t.test(
         `seed ${seed}`,
       )
     }
-    const recorded = Object.entries(controller).filter(([, part]) => 'id' in part)
+    // These are Kafka's operations, whose brokers have no `isCaughtUp`.
+    t.equal(counts.get('emptyReplicas'), undefined)
+    const recorded = Object.entries(controller).filter(
+      ([name, part]) => 'id' in part && name !== 'emptyReplicas',
+    )
     for (const what of ['operations', 'batches', ...recorded.map(([name]) => name)])
       t.ok((counts.get(what) ?? 0) >= 10, `${what}: ${counts.get(what)}`)
   },
