@@ -26,6 +26,8 @@ for (let round = 1; round <= rounds; round++)
       /** Begins to replace the leader of a shard, and resolves while it copies. */
       const copying = async (shard: number) => {
         await healed()
+        // A server that has only just lost the shard may still have an equal replica, which needs no copy.
+        for (let id = 0; id < 8; id++) await cluster.write(`first-${id}`)
         const partition = shards()[shard]!
         const { leader: source, replicas } = partition
         const target = outside(shard)[round % 2]!
