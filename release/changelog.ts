@@ -1,14 +1,11 @@
-const unreleased = '## Unreleased\n'
-
 /**
- * Puts the changes that wait under "Unreleased" under `version` and `date`, and leaves "Unreleased" empty above them.
+ * Dates the first section of a changelog, whose heading names `version`. That heading may omit a patch number of 0.
  *
- * @throws Error if nothing waits there
+ * @throws Error if the section is that of another version, has a date already, or lists no change
  */
 export function releaseChanges(changelog: string, version: string, date: string): string {
-  const [before, after] = changelog.split(unreleased)
-  if (before === undefined || after === undefined || !/^\n*(### .*\n+)*[^#\s]/.test(after)) {
-    throw new Error('CHANGELOG.md has nothing under "Unreleased": describe the user-visible changes first')
-  }
-  return `${before}${unreleased}\n## ${version}, ${date}\n${after}`
+  const [, named, change] = /^## (.*)\n+(?:### .*\n+)*([^#\s])?/m.exec(changelog) ?? []
+  if (change === undefined || (named !== version && `${named}.0` !== version))
+    throw new Error(`CHANGELOG.md must begin with the user-visible changes under "## ${version}"`)
+  return changelog.replace(/^## .*/m, `## ${version}, ${date}`)
 }

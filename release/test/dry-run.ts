@@ -13,7 +13,7 @@ t.test('a release goes through up to publishing, and a dry run leaves nothing be
   run('git', ['clone', '--quiet', join(import.meta.dirname, '..', '..'), root], root)
   const owner = { repository: 'https://forge.example/acme/quorate', securityContact: 'security@example.org' }
   writeFileSync(join(root, 'release', 'owner.json'), JSON.stringify(owner))
-  writeFileSync(join(root, 'CHANGELOG.md'), '# Changelog\n\n## Unreleased\n\n- New.\n')
+  writeFileSync(join(root, 'CHANGELOG.md'), '# Changelog\n\n## 999.0\n\n- New.\n')
   const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.org']
   run('git', [...identity, 'commit', '--quiet', '--all', '--message', 'Prepare a release'], root)
 
