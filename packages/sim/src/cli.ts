@@ -86,9 +86,11 @@ const program = new Command('sim')
   .option('--reach <count>', 'minimum count of each coverage event for the campaign to pass', number)
   .option('--seed <seed>', 'run one seed and print every event', number)
   .option('--determinism <count>', 'run this many seeds twice and compare the traces', number)
-  .option(
-    '--planted [name]',
-    'inject each known bug, or those whose name contains this text, and run seeds until it is detected',
+  .addOption(
+    new Option(
+      '--planted [name]',
+      'inject each known bug, or those whose name contains this text, and run seeds until it is detected',
+    ).conflicts(['seed', 'determinism']),
   )
   .action(async () => {
     const options = program.opts<Options>()

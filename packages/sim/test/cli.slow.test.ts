@@ -47,6 +47,7 @@ t.test('--planted searches from seed 1, or from --first', async (t) => {
   const bug = 'acknowledges before it is durable'
   t.match(await outputOf('--planted', bug), / seed \d{1,2} .*\nevery injected bug was found\n$/)
   t.match(await outputOf('--planted', bug, '--first', '500'), / seed 5\d\d /)
+  await t.rejects(outputOf('--planted', bug, '--seed', '1'), /cannot be used with option '--seed/)
 })
 
 t.test('an interrupted campaign prints the totals of every mode', async (t) => {
