@@ -49,6 +49,9 @@ export const produceRows: Benchmark = async function* ({ runs, seconds: scale })
   )
 }
 
+/** A broker extends its journal inside writes until it has written 128 MiB. */
+const journalFill = { bytes: 1_024, partitions: 100, replicas: 3, records: 200_000 }
+
 /** Only one cluster runs at a time, because one pause of the other could decide a percentile. Kafka runs first, so it also warms the client. */
 export const latencyRows: Benchmark = async function* ({ runs, seconds: scale }) {
   if (!prepareKafkaJars()) return
@@ -60,6 +63,7 @@ export const latencyRows: Benchmark = async function* ({ runs, seconds: scale })
     return result
   }
   const theirs = await withThreeNodes(apacheKafka, async (system) => {
+    await produceRate(tools, system, journalFill)
     await measure('Kafka, warming up', system, 40)
     return repeated(runs, async () => ({
       synced: await measure(peers.synced, system),
@@ -67,6 +71,7 @@ export const latencyRows: Benchmark = async function* ({ runs, seconds: scale })
     }))
   })
   const ours = await withThreeNodes(quorate(program), async (system) => {
+    await produceRate(tools, system, journalFill)
     await measure('Quorate, warming up', system, 20)
     return repeated(runs, () => measure('Quorate', system))
   })
