@@ -9,6 +9,7 @@ import { readBatches } from './reading/batch-source.ts'
 import type { BatchSource } from './reading/batch-source.ts'
 import { LogChanges } from './reading/log-changes.ts'
 import { checkReadable, maxBytesOf } from './reading/selection.ts'
+import { SharedReads } from './reading/shared-reads.ts'
 import { tailOf } from './reading/tailing.ts'
 import type { RecoveryReport } from './recovery-report.ts'
 import { closedError, readOnlyError } from './refusals.ts'
@@ -54,6 +55,7 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
   failure: Error | undefined
   readonly #parts: LevelLogParts
   readonly #changes = new LogChanges()
+  #tailReads: SharedReads | undefined
   readonly #failed = Promise.withResolvers<Error>()
   readonly #meter: SegmentMeter | undefined
   /** The end of the log when retention last ran, and since when it has been there, on the monotonic clock. */
@@ -161,7 +163,8 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
   }
 
   tail(options?: api.TailOptions): AsyncIterable<Batch> {
-    return tailOf(this, this.#changes, options)
+    this.#tailReads ??= new SharedReads((from, maxBytes) => this.read(from, { maxBytes }))
+    return tailOf(this, this.#changes, options, this.#tailReads.read)
   }
 
   scrub(options?: api.ScrubOptions): AsyncIterable<api.ScrubProgress> {
@@ -207,6 +210,7 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
 
   written(before: LogState, truncateTo: Offset | undefined): void {
     const { state } = this.stored
+    this.#tailReads?.invalidate()
     this.#changes.written(truncateTo)
     this.#meter?.show(state)
     if (state.active?.group !== before.active?.group && state.tail.endOffset > before.tail.endOffset)

@@ -228,7 +228,7 @@ export class Reclaimer {
     const { volume } = this.#parts
     const reader = new ExtentReader(volume, log.id)
     const chunks: Chunk[][] = []
-    for (const extent of moved) chunks.push(await reader.rest(extent))
+    for (const extent of moved) chunks.push(await reader.all(extent))
     const { origin, group } = moved[0]!
     const run = nextRun(log.planned.run)
     const place = { segment: volume.segment, run, origin, group }

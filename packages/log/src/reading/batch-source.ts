@@ -22,7 +22,7 @@ export interface BatchSource {
 }
 
 /** Below this size, a chunk that a caller's batch keeps in memory does not matter. */
-const minSharedBytes = 16 * 1024
+const minSharedBytes = 8 * 1024
 
 /** `Log.read` for offsets from `from` to `endOffset`, which must not be an empty range. */
 export async function readBatches(

@@ -6,6 +6,7 @@ import type { TailOptions } from '../log.ts'
 import { parse } from '../options.ts'
 import type { LogChanges } from './log-changes.ts'
 import { defaultMaxReadBytes } from './selection.ts'
+import type { ReadBatches } from './shared-reads.ts'
 
 const schema = z.strictObject({
   from: z.int().min(0).optional(),
@@ -23,17 +24,20 @@ export function tailOf(
   log: ReadableLog,
   changes: LogChanges,
   options: TailOptions = {},
+  read: ReadBatches = (from, maxBytes) => log.read(from, { maxBytes }),
 ): AsyncGenerator<Batch, void, undefined> {
-  return follow(log, changes, parse(schema, options))
+  return follow(log, changes, read, parse(schema, options))
 }
 
 async function* follow(
   log: ReadableLog,
   changes: LogChanges,
+  read: ReadBatches,
   { from, maxBytes, onTruncate, signal }: z.output<typeof schema>,
 ): AsyncGenerator<Batch, void, undefined> {
   const watch = changes.watch()
   const over = (): boolean => signal?.aborted === true || changes.writer === 'closed'
+  const overtaken = (end: Offset): boolean => over() || watch.lowestCut < end
   try {
     let position = from ?? log.startOffset
     while (!over()) {
@@ -48,8 +52,15 @@ async function* follow(
         await watch.changed(signal)
         continue
       }
-      const overtaken = (end: Offset): boolean => over() || watch.lowestCut < end
-      for (const batch of await readUnless(overtaken, log, position, maxBytes)) {
+      let batches: readonly Batch[]
+      try {
+        batches = await read(position, maxBytes)
+      } catch (error) {
+        // A log that is closed, or truncated below `position`, during the read need not have what was asked for.
+        if (overtaken(position)) continue
+        throw error
+      }
+      for (const batch of batches) {
         // While the consumer was busy the rest of what was read may have been truncated or dropped.
         if (overtaken(nextOffset(batch)) || position < log.startOffset) break
         position = nextOffset(batch)
@@ -58,21 +69,6 @@ async function* follow(
     }
   } finally {
     watch.unwatch()
-  }
-}
-
-/** A log that is closed, or truncated below `position`, during the read need not have what was asked for. */
-async function readUnless(
-  overtaken: (end: Offset) => boolean,
-  log: ReadableLog,
-  position: Offset,
-  maxBytes: number,
-): Promise<readonly Batch[]> {
-  try {
-    return await log.read(position, { maxBytes })
-  } catch (error) {
-    if (overtaken(position)) return []
-    throw error
   }
 }
 

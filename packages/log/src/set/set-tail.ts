@@ -37,7 +37,7 @@ async function* follow(
     const message = `cannot tail after position ${after}: the set ends at position ${engine.position}`
     throw new LogError('LOG_OFFSET_OUT_OF_RANGE', message, { after, position: engine.position })
   }
-  const cursor = new Cursor(engine, after)
+  const cursor = new Cursor(engine, after, until)
   let wake: (() => void) | undefined
   const notify = (): void => wake?.()
   const watcher = {
@@ -89,18 +89,22 @@ class Cursor {
   /** The logs that may have batches after the position. */
   readonly candidates: Set<StoredLog>
   readonly #engine: Engine
+  readonly #until: number
   #position: number
   /** How far the extents of the current segment were read, so that an extent that grows is not read from its start again. */
   readonly #readTo = new Map<StoredLog, { readonly run: number; readonly offset: Offset }>()
   #origin = -1
+  /** The segment of the batch at the position, once a read has shown it. Later segments are wholly unread. */
+  #readOrigin = Infinity
 
-  constructor(engine: Engine, position: number) {
+  constructor(engine: Engine, position: number, until: number) {
     this.#engine = engine
+    this.#until = until
     this.#position = position
     this.candidates = new Set(engine.volume.logs.values())
   }
 
-  /** Every batch up to here was read, or no longer exists. */
+  /** Every batch up to here was read, no longer exists, or comes after `until`. */
   get position(): number {
     return this.#position
   }
@@ -122,6 +126,7 @@ class Cursor {
       throw error
     }
     for (const { log, extent } of unread) this.#readTo.set(log, { run: extent.run, offset: extent.to })
+    if (unread.length > 0) this.#readOrigin = this.#origin
     const batches = found.flat().toSorted((a, b) => a.position - b.position)
     // The last stored batch of an extent may no longer be part of its log.
     this.#position = unread.reduce((max, { extent }) => Math.max(max, extent.lastSequence), this.#position)
@@ -151,12 +156,12 @@ class Cursor {
 
   async #read({ log, extent }: Unread): Promise<SetBatch[]> {
     const known = this.#readTo.get(log)
-    const from = known?.run === extent.run ? Math.max(known.offset, extent.from) : extent.from
+    const continues = known?.run === extent.run
+    const from = continues ? Math.max(known.offset, extent.from) : extent.from
+    const after = continues || extent.origin > this.#readOrigin ? 0 : this.#position
+    const reader = new ExtentReader(this.#engine.volume, log.id)
     const found: SetBatch[] = []
-    for (const { batches, sequence } of await new ExtentReader(this.#engine.volume, log.id).rest(
-      extent,
-      from,
-    ))
+    for (const { batches, sequence } of await reader.between(extent, from, after, this.#until))
       for (const [index, batch] of batches.entries())
         if (sequence + index > this.#position)
           found.push({ name: log.name, batch, position: sequence + index })

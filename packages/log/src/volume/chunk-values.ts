@@ -5,6 +5,7 @@ import type { LogDatabase } from '../database.ts'
 import { chunkHeaderBytes } from '../format/chunk-codec.ts'
 import type { Keys } from '../format/keys.ts'
 import type { Extent } from '../storage/extent.ts'
+import { LargeChunks } from './large-chunks.ts'
 
 const maxChunksOfFetch = 1000
 /** Up to this many offsets a chunk, trying every offset as a key is faster than listing the keys. */
@@ -26,6 +27,7 @@ export class ChunkValues {
   readonly #database: LogDatabase
   readonly #keys: Keys
   readonly #log: number
+  readonly #large = new LargeChunks()
   /** The ends of consecutive chunks after `from`. Chunks never change, so this cannot become wrong. */
   #listed = { segment: -1, run: 0, from: 0, ends: [] as Offset[] }
 
@@ -35,20 +37,27 @@ export class ChunkValues {
     this.#log = log
   }
 
-  /** Chunks of `extent` that end after `from`, in order, with about `maxBytes` of payload. @throws LOG_CORRUPT, LOG_IO */
-  async fetch(extent: Extent, from: Offset, maxBytes: number): Promise<ChunkValue[]> {
+  /**
+   * Chunks of `extent` that end after `from`, in order, with about `maxBytes` of payload.
+   *
+   * @param to - no chunk that begins at or after this offset is needed
+   * @throws LOG_CORRUPT, LOG_IO
+   */
+  async fetch(extent: Extent, from: Offset, to: Offset, maxBytes: number): Promise<ChunkValue[]> {
     if (from >= extent.lastBase) return this.#get(extent, [extent.storedTo])
+    const large = this.#large
     const offsets = extent.storedTo - extent.storedFrom
-    const wanted = chunksFor(extent, maxBytes)
+    const wanted = Math.min(chunksFor(extent, maxBytes), to - from)
     if (offsets <= maxProbedOffsets * extent.chunks) {
-      const length = Math.min(extent.storedTo - from, Math.ceil((wanted * offsets) / extent.chunks))
-      const found = await this.#get(
-        extent,
-        Array.from({ length }, (_, index) => from + 1 + index),
-      )
-      if (found.length > 0) return found
+      const length = Math.min(to - from, Math.ceil((wanted * offsets) / extent.chunks))
+      const probed = Array.from({ length }, (_, index) => from + 1 + index)
+      const found = await this.#get(extent, large.limit(probed, maxBytes))
+      if (found.length > 0) return large.trim(extent, found, maxBytes)
     }
-    return this.#get(extent, await this.#list(extent, from, wanted))
+    // A chunk with many offsets is probably large, so the average size of an offset is a second limit.
+    const enough = Math.min(to, from + (2 * wanted * offsets) / extent.chunks)
+    const ends = await this.#list(extent, from, enough, wanted)
+    return large.trim(extent, await this.#get(extent, large.limit(ends, maxBytes)), maxBytes)
   }
 
   /** The keys of the chunks of `extent` that end after `from`. */
@@ -56,18 +65,19 @@ export class ChunkValues {
     return { gte: this.#key(extent, from + 1), lte: this.#key(extent, extent.storedTo) }
   }
 
-  async #list(extent: Extent, from: Offset, wanted: number): Promise<Offset[]> {
+  /** The ends of up to `wanted` chunks that hold offsets between `from` and `to`. */
+  async #list(extent: Extent, from: Offset, to: Offset, wanted: number): Promise<Offset[]> {
     const { segment, run, storedTo } = extent
     const listed = this.#listed
     if (listed.segment === segment && listed.run === run && listed.from <= from) {
       const known = listed.ends.filter((end) => end > from && end <= storedTo)
-      if (known.length >= wanted || known.at(-1) === storedTo) return known.slice(0, wanted)
+      if (known.length >= wanted || (known.at(-1) ?? from) >= to) return endsThrough(known, to, wanted)
     }
     const limit = Math.min(extent.chunks, wanted > 1 ? wanted + listedAhead : 1)
     const keys = await readKeys(this.#database, { ...this.range(extent, from), limit })
     const ends = keys.flatMap((key) => this.#keys.addressOf(key)?.end ?? [])
     this.#listed = { segment, run, from, ends }
-    return ends.slice(0, wanted)
+    return endsThrough(ends, to, wanted)
   }
 
   async #get(extent: Extent, ends: readonly Offset[]): Promise<ChunkValue[]> {
@@ -82,6 +92,11 @@ export class ChunkValues {
   #key({ segment, run }: Extent, end: Offset): Uint8Array {
     return this.#keys.key({ segment, log: this.#log, run, end })
   }
+}
+
+function endsThrough(ends: readonly Offset[], to: Offset, limit: number): Offset[] {
+  const last = ends.findIndex((end) => end >= to)
+  return ends.slice(0, last < 0 ? limit : Math.min(limit, last + 1))
 }
 
 /** How many chunks a read of `maxBytes` probably needs. It may begin and end in the middle of one. */

@@ -17,6 +17,17 @@ import { ChunkValues } from './chunk-values.ts'
 
 /** A log among many has a short extent in each segment, so one read fetches several at the same time. */
 const maxParallelExtents = 16
+/** Up to this many bytes, reading all chunks is cheaper than searching among them. */
+const maxScannedBytes = 16 * 1024
+
+/** One end of the part of an extent that a search has left. */
+interface Bound {
+  readonly offset: Offset
+  /** The extent's stored bytes before the offset. */
+  readonly bytes: number
+  /** Whether there can be unwanted batches at this end. */
+  readonly hasSurplus: boolean
+}
 
 /** Reads and verifies the chunks of one log in format 2. */
 export class ExtentReader implements BatchSource {
@@ -38,7 +49,7 @@ export class ExtentReader implements BatchSource {
     do {
       const extent = extentAt(state, offset)
       if (extent === undefined) break
-      const fetch = this.#fetch(extent, offset, left, mayTrim)
+      const fetch = this.#fetch(extent, offset, extent.storedTo, left, mayTrim)
       // A later read that begins there reports the error.
       fetches.push((fetches.length === 0 ? fetch : fetch.catch(() => [])).then((all) => live(all, extent)))
       left -= (extent.bytes * (extent.to - offset)) / (extent.measuredTo - extent.storedFrom)
@@ -55,15 +66,41 @@ export class ExtentReader implements BatchSource {
 
   /** The whole stored chunk of `extent` that holds `offset`, including batches that are no longer part of the log. */
   async chunkAt(extent: Extent, offset: Offset): Promise<Chunk> {
-    return (await this.#fetch(extent, offset, 0))[0]!
+    return (await this.#fetch(extent, offset, extent.storedTo, 0))[0]!
   }
 
-  /** The chunks of `extent` from the one that holds `from` to its end, without batches that are no longer in the log. */
-  async rest(extent: Extent, from: Offset = extent.from): Promise<Chunk[]> {
+  /** The chunks of `extent` that hold the offsets between `from` and `to`, without batches that are no longer in the log. */
+  async all(extent: Extent, from: Offset = extent.from, to: Offset = extent.to): Promise<Chunk[]> {
     const chunks: Chunk[] = []
-    for (let offset = from; offset < extent.to; offset = chunks.at(-1)!.endOffset)
-      chunks.push(...live(await this.#fetch(extent, offset, Infinity), extent))
+    for (let offset = from; offset < to; offset = chunks.at(-1)!.endOffset)
+      chunks.push(...live(await this.#fetch(extent, offset, to, Infinity), extent))
     return chunks
+  }
+
+  /**
+   * Like {@link all}, but it skips most chunks that have no sequence number after `after` and up to `until`. Those numbers
+   * ascend within an extent, which allows a binary search. No chunk is read twice.
+   */
+  between(extent: Extent, from: Offset, after: number, until: number): Promise<Chunk[]> {
+    const search = async (low: Bound, high: Bound): Promise<Chunk[]> => {
+      if (low.offset >= high.offset) return []
+      if (!(low.hasSurplus || high.hasSurplus) || high.bytes - low.bytes <= maxScannedBytes)
+        return this.all(extent, low.offset, high.offset)
+      const chunk = await this.chunkAt(extent, low.offset + Math.floor((high.offset - low.offset) / 2))
+      const previous = chunk.sequence - 1
+      const last = previous + chunk.batches.length
+      const start = { offset: chunk.baseOffset, bytes: chunk.bytesBefore, hasSurplus: previous > until }
+      const end = { offset: chunk.endOffset, bytes: start.bytes + chunk.bytes, hasSurplus: last < after }
+      const earlier = previous > after ? await search(low, start) : []
+      const later = last < until ? await search(end, high) : []
+      checkChain(earlier.at(-1), chunk)
+      checkChain(chunk, later[0])
+      return earlier.concat(live([chunk], extent), later)
+    }
+    return search(
+      { offset: from, bytes: 0, hasSurplus: after > 0 },
+      { offset: extent.to, bytes: extent.bytes, hasSurplus: extent.lastSequence > until },
+    )
   }
 
   /** Each chunk knows the largest time before it in its extent, which allows a binary search although times may go back. */
@@ -102,11 +139,11 @@ export class ExtentReader implements BatchSource {
     }
   }
 
-  async #fetch(extent: Extent, from: Offset, maxBytes: number, mayTrim = false): Promise<Chunk[]> {
+  async #fetch(extent: Extent, from: Offset, to: Offset, maxBytes: number, mayTrim = false): Promise<Chunk[]> {
     const { segment, run } = extent
     const chunks: Chunk[] = []
     let problem = 'is missing'
-    for (const { end, value } of await this.#values.fetch(extent, from, maxBytes)) {
+    for (const { end, value } of await this.#values.fetch(extent, from, to, maxBytes)) {
       const previous = chunks.at(-1)
       // The last chunk is decoded whole, because its last checksum is compared with the extent's.
       const trims = mayTrim && end !== extent.storedTo && value.byteLength > 2 * maxBytes
@@ -126,6 +163,12 @@ export class ExtentReader implements BatchSource {
     if (chunks.length === 0) throw chunkError(Math.min(from, extent.lastBase), problem)
     return chunks
   }
+}
+
+/** @throws LOG_CORRUPT if the chunks are neighbours, and `next` was not written after `previous` */
+function checkChain(previous: Chunk | undefined, next: Chunk | undefined): void {
+  if (next !== undefined && previous?.endOffset === next.baseOffset && previous.checksum !== next.previousChecksum)
+    throw chunkError(next.baseOffset, 'breaks the chain of checksums')
 }
 
 /** `chunks` without the batches outside `extent`. */
