@@ -10,6 +10,7 @@ import {
   imageOffset,
 } from './image-delta.ts'
 import { toStoreRecord } from './store-record.ts'
+import { TableDelta } from './table-delta.ts'
 
 /** The result of {@link foldRecords}. */
 export interface FoldResult {
@@ -61,12 +62,12 @@ function assertConsistent({ image, topics, partitions }: ImageDelta): void {
     if (after !== undefined && [...image.topics.where({ name: after.name })].length > 1)
       throw invalid(`two topics are named '${after.name}'`, { topicId: after.topicId })
   }
-  for (const { after } of partitions) {
+  TableDelta.checkEach(partitions, ({ after }) => {
     const problem = after && partitionProblem(image, after)
-    if (after === undefined || problem === undefined) continue
+    if (after === undefined || problem === undefined) return
     const { topicId, partitionId } = after
     throw invalid(`partition ${partitionId} of topic id '${topicId}' ${problem}`, { topicId, partitionId })
-  }
+  })
 }
 
 function partitionProblem(

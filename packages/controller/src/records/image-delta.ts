@@ -1,5 +1,6 @@
 import { type Image, type RowChanges, type StateMachine, stateMachineOf } from '@quorate/store/core'
 import { type Controller, controller } from '../definition.ts'
+import { TableDelta } from './table-delta.ts'
 
 /** The cluster's metadata at one offset: `topics`, `partitions`, `brokers`, `configs` and the other tables. Immutable. */
 export type ControllerImage = Image<Controller>
@@ -46,14 +47,34 @@ export function imageOffset(image: ControllerImage): number {
  * @throws TypeError if an argument is not a controller's image
  */
 export function deltaBetween(older: ControllerImage, image: ControllerImage): ImageDelta {
-  const machine = controllerMachine()
-  const delta: Record<string, unknown> = { fromOffset: imageOffset(older), offset: imageOffset(image), image }
+  const delta: Record<string, unknown> = { ...unchangedDelta }
+  delta['fromOffset'] = imageOffset(older)
+  delta['offset'] = imageOffset(image)
+  delta['image'] = image
   for (const name of tableNames) {
-    delta[name] = { [Symbol.iterator]: () => machine.changes(older, image)[name][Symbol.iterator]() }
+    // Another version of the definition may have the table under another name.
+    const table = image[name]
+    if (table === undefined || table !== older[name]) delta[name] = tableDelta(name, older, image)
   }
   return delta as unknown as ImageDelta
 }
 
+type TableName = keyof RowChanges<Controller>
+
+function tableDelta(name: TableName, older: ControllerImage, image: ControllerImage): Iterable<unknown> {
+  return new TableDelta<unknown>(() => controllerMachine().changes(older, image)[name])
+}
+
 const tableNames = Object.entries(controller)
   .filter(([, { kind }]) => kind === 'table')
-  .map(([name]) => name as keyof RowChanges<Controller>)
+  .map(([name]) => name as TableName)
+
+const noChanges: Iterable<never> = Object.freeze({ [Symbol.iterator]: () => [].values() })
+
+/** Copying this is much cheaper than adding a property for each table. */
+const unchangedDelta = {
+  fromOffset: 0,
+  offset: 0,
+  image: undefined,
+  ...Object.fromEntries(tableNames.map((name) => [name, noChanges])),
+}

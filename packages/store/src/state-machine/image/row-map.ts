@@ -22,6 +22,8 @@ interface Postponed {
   built?: IndexedRows
 }
 
+const noChanges: Iterable<never> = Object.freeze({ [Symbol.iterator]: () => [].values() })
+
 /** The rows of a table on the heap, with their indexes. */
 export class RowMap extends TableRows {
   readonly #layout: Layout
@@ -82,6 +84,7 @@ export class RowMap extends TableRows {
   }
 
   override since(older: TableRows): Iterable<RowChange<Key, AnyRow>> {
+    if (older === this) return noChanges
     if (!(older instanceof RowMap)) return super.since(older)
     return { [Symbol.iterator]: () => withFrozenKeys(differences(older.#rows, this.#rows, isSame)) }
   }
