@@ -57,18 +57,11 @@ function toWire(value: unknown, depth: number, use: Use): unknown {
   if (typeof value === 'string') return wellFormed(value)
   if (typeof value === 'function' || typeof value === 'symbol') throw cannotStore(value)
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? [tag.negativeZero] : value
-  const nested = (item: unknown, step: string | number): unknown => {
-    try {
-      return toWire(item, depth + 1, use)
-    } catch (error) {
-      throw inside(step, error)
-    }
-  }
   if (Array.isArray(value)) {
     const wire: unknown[] = [tag.array]
     for (let i = 0; i < value.length; i++) {
       if (!(i in value)) throw inside(i, new ValueError('a hole in an array cannot be stored'))
-      wire.push(nested(value[i], i))
+      wire.push(nestedToWire(value[i], i, depth, use))
     }
     return wire
   }
@@ -76,10 +69,24 @@ function toWire(value: unknown, depth: number, use: Use): unknown {
     if (Symbol.iterator in value) throw new ValueError('an iterator cannot be stored')
     if (Object.hasOwn(value, '__proto__'))
       throw inside('__proto__', new ValueError(`'__proto__' is not allowed as a property name`))
-    return new Map(Object.keys(value).map((name) => [wellFormed(name), nested(value[name], name)]))
+    const wire = new Map<string, unknown>()
+    for (const name of Object.keys(value)) wire.set(wellFormed(name), nestedToWire(value[name], name, depth, use))
+    return wire
   }
-  if (isInstance(value, Set)) return [tag.set, ...[...value].map(nested)]
-  if (isInstance(value, Map)) return [tag.map, ...[...value].flat().map((item, i) => nested(item, i >> 1))]
+  return instanceToWire(value, depth, use)
+}
+
+function nestedToWire(item: unknown, step: string | number, depth: number, use: Use): unknown {
+  try {
+    return toWire(item, depth + 1, use)
+  } catch (error) {
+    throw inside(step, error)
+  }
+}
+
+function instanceToWire(value: object, depth: number, use: Use): unknown {
+  if (isInstance(value, Set)) return [tag.set, ...[...value].map((item, i) => nestedToWire(item, i, depth, use))]
+  if (isInstance(value, Map)) return [tag.map, ...[...value].flat().map((item, i) => nestedToWire(item, i >> 1, depth, use))]
   if (value instanceof Uint8Array) return Buffer.isBuffer(value) ? [tag.buffer, value] : value
   if (isInstance(value, Date) && !Number.isNaN(value.getTime())) return value
   if (value instanceof Marked && use === 'input')
@@ -131,9 +138,7 @@ function unpackAroundStrings(from: ByteReader): unknown {
 function fromWire(wire: unknown, depth: number, use: Use): unknown {
   if (typeof wire !== 'object' || wire === null) return wire
   if (depth > maxDepth) throw new UnreadableBytesError(`they are nested more than ${maxDepth} deep`)
-  if (wire instanceof Uint8Array) return new Uint8Array(wire)
-  if (isInstance(wire, Date) && !Number.isNaN(wire.getTime()))
-    return use === 'image' ? immutableDate(wire) : wire
+  if (Array.isArray(wire)) return taggedFromWire(wire, depth, use)
   if (isInstance(wire, Map)) {
     const object: Record<string, unknown> = {}
     for (const [name, item] of wire) {
@@ -142,7 +147,12 @@ function fromWire(wire: unknown, depth: number, use: Use): unknown {
     }
     return Object.freeze(object)
   }
-  if (!Array.isArray(wire)) throw damaged()
+  if (wire instanceof Uint8Array) return new Uint8Array(wire)
+  if (!isInstance(wire, Date) || Number.isNaN(wire.getTime())) throw damaged()
+  return use === 'image' ? immutableDate(wire) : wire
+}
+
+function taggedFromWire(wire: readonly unknown[], depth: number, use: Use): unknown {
   if (wire[0] === tag.buffer && wire[1] instanceof Uint8Array)
     return use === 'image' ? rowBuffer(wire[1]) : ownBuffer(wire[1])
   const items = wire.slice(1).map((item) => fromWire(item, depth + 1, use))

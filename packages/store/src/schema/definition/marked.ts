@@ -43,12 +43,15 @@ export function asInput<T, Expected = T>(value: T): Expected {
 }
 
 /** Whether a value is or contains a {@link Marked}. */
-export function hasMarks(value: unknown, seen: readonly object[] = []): boolean {
+export function hasMarks(value: unknown, path?: object[]): boolean {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false
   if (value instanceof Marked) return true
+  path ??= []
   // The codec refuses a value that is too deep or holds itself.
-  if (seen.length > 2 * maxDepth || seen.includes(value)) return false
-  const nested = isInstance(value, Set) || isInstance(value, Map) ? [...value] : Object.values(value)
-  const path = [...seen, value]
-  return nested.some((item) => hasMarks(item, path))
+  if (path.length > 2 * maxDepth || path.includes(value)) return false
+  const isCollection = !Array.isArray(value) && (isInstance(value, Set) || isInstance(value, Map))
+  path.push(value)
+  for (const item of isCollection ? value : Object.values(value)) if (hasMarks(item, path)) return true
+  path.pop()
+  return false
 }
