@@ -31,23 +31,26 @@ class Watch implements ChangeWatch {
     return cut
   }
 
-  async changed(signal: AbortSignal | undefined): Promise<void> {
-    if (!this.#changed && signal?.aborted !== true) {
-      const { promise, resolve } = Promise.withResolvers<void>()
-      const wake = (): void => resolve()
-      this.#wake = wake
-      signal?.addEventListener('abort', wake, { once: true })
-      await promise
-      signal?.removeEventListener('abort', wake)
-      this.#wake = undefined
+  changed(signal: AbortSignal | undefined): Promise<void> {
+    if (this.#changed || signal?.aborted === true) {
+      this.#changed = false
+      return Promise.resolve()
     }
-    this.#changed = false
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        signal?.removeEventListener('abort', wake)
+        this.#wake = undefined
+        resolve()
+      }
+      this.#wake = wake
+      signal?.addEventListener('abort', wake)
+    })
   }
 
   notify(truncateTo: Offset): void {
     this.lowestCut = Math.min(this.lowestCut, truncateTo)
-    this.#changed = true
-    this.#wake?.()
+    if (this.#wake === undefined) this.#changed = true
+    else this.#wake()
   }
 
   unwatch(): void {

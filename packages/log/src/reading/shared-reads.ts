@@ -5,20 +5,24 @@ export type ReadBatches = (from: Offset, maxBytes: number) => Promise<readonly B
 
 type Waiter = PromiseWithResolvers<readonly Batch[]>
 
+interface ReadInFlight {
+  readonly maxBytes: number
+  readonly waiters: Waiter[]
+}
+
 /** One write wakes all tails at the same offset. The first of them reads, and the others get copies of its result. */
 export class SharedReads {
   readonly #read: ReadBatches
-  /** The callers that have joined each read in flight, by its arguments. */
-  readonly #joinable = new Map<string, Waiter[]>()
+  /** By offset. */
+  readonly #joinable = new Map<Offset, ReadInFlight[]>()
 
   constructor(read: ReadBatches) {
     this.#read = read
   }
 
   readonly read: ReadBatches = (from, maxBytes) => {
-    const key = `${from} ${maxBytes}`
-    const waiters = this.#joinable.get(key)
-    if (waiters === undefined) return this.#start(key, from, maxBytes)
+    const waiters = this.#joinable.get(from)?.find((read) => read.maxBytes === maxBytes)?.waiters
+    if (waiters === undefined) return this.#start(from, maxBytes)
     const waiter: Waiter = Promise.withResolvers()
     waiters.push(waiter)
     return waiter.promise
@@ -29,9 +33,12 @@ export class SharedReads {
     if (this.#joinable.size > 0) this.#joinable.clear()
   }
 
-  async #start(key: string, from: Offset, maxBytes: number): Promise<readonly Batch[]> {
+  async #start(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
     const waiters: Waiter[] = []
-    this.#joinable.set(key, waiters)
+    const own = { maxBytes, waiters }
+    const reads = this.#joinable.get(from) ?? []
+    reads.push(own)
+    this.#joinable.set(from, reads)
     try {
       const batches = await this.#read(from, maxBytes)
       for (const { resolve } of waiters) resolve(copyOf(batches))
@@ -40,20 +47,25 @@ export class SharedReads {
       for (const { reject } of waiters) reject(error)
       throw error
     } finally {
-      if (this.#joinable.get(key) === waiters) this.#joinable.delete(key)
+      reads.splice(reads.indexOf(own), 1)
+      if (this.#joinable.get(from)?.length === 0) this.#joinable.delete(from)
     }
   }
 }
 
 /** The payloads get one buffer that is not pooled, because a reader may overwrite it or transfer it to a worker. */
 function copyOf(batches: readonly Batch[]): Batch[] {
-  if (batches.length === 1) return [{ ...batches[0]!, payload: new Uint8Array(batches[0]!.payload) }]
+  if (batches.length === 1) return [withPayload(batches[0]!, new Uint8Array(batches[0]!.payload))]
   const buffer = new ArrayBuffer(batches.reduce((sum, { payload }) => sum + payload.byteLength, 0))
   let position = 0
   return batches.map((batch) => {
     const payload = new Uint8Array(buffer, position, batch.payload.byteLength)
     payload.set(batch.payload)
     position += payload.byteLength
-    return { ...batch, payload }
+    return withPayload(batch, payload)
   })
+}
+
+function withPayload({ baseOffset, count, epoch, timestampMs, attributes }: Batch, payload: Uint8Array): Batch {
+  return { baseOffset, count, epoch, timestampMs, attributes, payload }
 }
