@@ -25,6 +25,20 @@ const packr = new Packr({
   useBigIntExtension: true,
 })
 
+/** A smaller value is cheap to pack again, and a larger one would retain too much memory. */
+const rememberedBytes = { min: 256, max: 256 * 1024 } as const
+
+/**
+ * The last large field that was packed as input. The leader packs and unpacks it again after parsing, and a third time if the command
+ * stores it. While the value stays equal, those steps reuse these results. `wire` never leaves this module.
+ */
+let lastInput: { readonly bytes: Buffer; unpacked?: Unpacked } | undefined
+
+interface Unpacked {
+  readonly wire: unknown
+  readonly elements: number
+}
+
 /**
  * The general codec: msgpackr serializes any storable value, without a schema.
  *
@@ -34,10 +48,15 @@ const packr = new Packr({
 export function packedCodec(kind: string, depth = 0): Codec {
   const use = kind === 'input' ? kind : 'other'
   return {
-    write: (out, value) => out.extension(packedExtension, packr.pack(toWire(value, depth, use))),
+    write: (out, value) => out.extension(packedExtension, pack(value, depth, use)),
     read(from) {
       const bytes = from.extensionData(packedExtension)
-      return fromWire(unpack(bytes, from), depth, from.isImage && from.freezes ? 'image' : use)
+      const { wire, elements } =
+        lastInput?.bytes.length === bytes.length && lastInput.bytes.equals(bytes)
+          ? (lastInput.unpacked ??= unpack(lastInput.bytes))
+          : unpack(bytes)
+      from.addElements(elements)
+      return fromWire(wire, depth, from.isImage && from.freezes ? 'image' : use)
     },
     accepts: (value) => value !== undefined || !['set', 'map', 'object'].includes(kind),
     composites: [],
@@ -49,6 +68,37 @@ export function packedCodec(kind: string, depth = 0): Codec {
 /** Whether a packed value comes next. */
 export function isAtPacked(from: ByteReader): boolean {
   return from.extensionType === packedExtension
+}
+
+/** The result is valid until the next call. @throws ValueError */
+function pack(value: unknown, depth: number, use: Use): Uint8Array {
+  const last = use === 'input' ? undefined : lastInput
+  if (last?.unpacked !== undefined && hasWire(value, last.unpacked.wire, depth)) return last.bytes
+  const bytes = packr.pack(toWire(value, depth, use))
+  if (use === 'input' && bytes.length >= rememberedBytes.min && bytes.length <= rememberedBytes.max)
+    lastInput = { bytes: Buffer.from(bytes) }
+  return bytes
+}
+
+/** Whether {@link toWire} would return `wire`. It recognizes only primitives, dates, arrays and plain objects. */
+function hasWire(value: unknown, wire: unknown, depth: number): boolean {
+  if (depth > maxDepth) return false
+  if (typeof value !== 'object' || value === null) return Object.is(value, wire)
+  if (Array.isArray(value)) {
+    if (!Array.isArray(wire) || wire[0] !== tag.array || wire.length !== value.length + 1) return false
+    for (let i = 0; i < value.length; i++)
+      if (!(i in value) || !hasWire(value[i], wire[i + 1], depth + 1)) return false
+    return true
+  }
+  if (!isPlainObject(value))
+    return isInstance(value, Date) && isInstance(wire, Date) && value.getTime() === wire.getTime()
+  if (!isInstance(wire, Map) || Symbol.iterator in value || Object.hasOwn(value, '__proto__')) return false
+  const names = Object.keys(value)
+  if (names.length !== wire.size) return false
+  let index = 0
+  for (const [name, item] of wire)
+    if (name !== names[index++] || !hasWire(value[name as string], item, depth + 1)) return false
+  return true
 }
 
 /** Tags what MessagePack has no type for, and refuses what msgpackr would change silently. @throws ValueError */
@@ -70,7 +120,8 @@ function toWire(value: unknown, depth: number, use: Use): unknown {
     if (Object.hasOwn(value, '__proto__'))
       throw inside('__proto__', new ValueError(`'__proto__' is not allowed as a property name`))
     const wire = new Map<string, unknown>()
-    for (const name of Object.keys(value)) wire.set(wellFormed(name), nestedToWire(value[name], name, depth, use))
+    for (const name of Object.keys(value))
+      wire.set(wellFormed(name), nestedToWire(value[name], name, depth, use))
     return wire
   }
   return instanceToWire(value, depth, use)
@@ -85,8 +136,10 @@ function nestedToWire(item: unknown, step: string | number, depth: number, use: 
 }
 
 function instanceToWire(value: object, depth: number, use: Use): unknown {
-  if (isInstance(value, Set)) return [tag.set, ...[...value].map((item, i) => nestedToWire(item, i, depth, use))]
-  if (isInstance(value, Map)) return [tag.map, ...[...value].flat().map((item, i) => nestedToWire(item, i >> 1, depth, use))]
+  if (isInstance(value, Set))
+    return [tag.set, ...[...value].map((item, i) => nestedToWire(item, i, depth, use))]
+  if (isInstance(value, Map))
+    return [tag.map, ...[...value].flat().map((item, i) => nestedToWire(item, i >> 1, depth, use))]
   if (value instanceof Uint8Array) return Buffer.isBuffer(value) ? [tag.buffer, value] : value
   if (isInstance(value, Date) && !Number.isNaN(value.getTime())) return value
   if (value instanceof Marked && use === 'input')
@@ -105,11 +158,12 @@ const marked = '\uFEFF'.padEnd(65)
 let dropsMark: boolean | undefined
 
 /** msgpackr trusts its input, so lengths and extension types are checked first. @throws UnreadableBytesError */
-function unpack(bytes: Uint8Array, outer: ByteReader): unknown {
+function unpack(bytes: Uint8Array): Unpacked {
   guard.reset(bytes).skip({ standardOnly: true })
-  outer.addElements(guard.elements)
+  const { elements } = guard
   try {
-    return mayLoseMark(bytes) ? unpackAroundStrings(guard.reset(bytes)) : packr.unpack(bytes)
+    const wire: unknown = mayLoseMark(bytes) ? unpackAroundStrings(guard.reset(bytes)) : packr.unpack(bytes)
+    return { wire, elements }
   } catch (cause) {
     throw new UnreadableBytesError(`a packed value is damaged: ${String(cause)}`, { cause })
   }
@@ -149,7 +203,8 @@ function fromWire(wire: unknown, depth: number, use: Use): unknown {
   }
   if (wire instanceof Uint8Array) return new Uint8Array(wire)
   if (!isInstance(wire, Date) || Number.isNaN(wire.getTime())) throw damaged()
-  return use === 'image' ? immutableDate(wire) : wire
+  const date = new Date(wire.getTime())
+  return use === 'image' ? immutableDate(date) : date
 }
 
 function taggedFromWire(wire: readonly unknown[], depth: number, use: Use): unknown {
