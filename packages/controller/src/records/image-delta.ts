@@ -1,5 +1,6 @@
 import { type Image, type RowChanges, type StateMachine, stateMachineOf } from '@quorate/store/core'
 import { type Controller, controller } from '../definition.ts'
+import { PartitionRows } from '../state/packed/partition-rows.ts'
 import { TableDelta } from './table-delta.ts'
 
 /** The cluster's metadata at one offset: `topics`, `partitions`, `brokers`, `configs` and the other tables. Immutable. */
@@ -62,6 +63,13 @@ export function deltaBetween(older: ControllerImage, image: ControllerImage): Im
 type TableName = keyof RowChanges<Controller>
 
 function tableDelta(name: TableName, older: ControllerImage, image: ControllerImage): Iterable<unknown> {
+  // Most records change a partition, and `changes` would visit every table.
+  if (name === 'partitions') {
+    const before = older.partitions?.rows
+    const after = image.partitions?.rows
+    if (before instanceof PartitionRows && after instanceof PartitionRows)
+      return new TableDelta(() => after.since(before))
+  }
   return new TableDelta<unknown>(() => controllerMachine().changes(older, image)[name])
 }
 

@@ -96,3 +96,22 @@ t.test('the union has a record for every part of the definition', async (t) => {
     'add each table whose rows a command deletes to `removals` in controller-record.ts',
   )
 })
+
+for (const length of [1, 128, 129, 300])
+  t.test(`each iteration of a delta yields all ${length} changes, as new objects`, async (t) => {
+    const ids = Array.from({ length }, (_, id) => id)
+    const { image } = foldRecords(emptyImage(), [topic])
+    const { delta } = foldRecords(
+      image,
+      ids.map((partitionId) => ({ ...partition, partitionId })),
+    )
+    const first = [...delta.partitions]
+    const second = [...delta.partitions]
+    t.strictSame(
+      first.map(({ after }) => after?.partitionId),
+      ids,
+    )
+    t.strictSame(second, first)
+    t.not(second[0], first[0])
+    t.strictSame([...delta.topics, ...delta.brokers], [])
+  })
