@@ -66,6 +66,9 @@ function copyOf(batches: readonly Batch[]): Batch[] {
   })
 }
 
-function withPayload({ baseOffset, count, epoch, timestampMs, attributes }: Batch, payload: Uint8Array): Batch {
+function withPayload(
+  { baseOffset, count, epoch, timestampMs, attributes }: Batch,
+  payload: Uint8Array,
+): Batch {
   return { baseOffset, count, epoch, timestampMs, attributes, payload }
 }

@@ -86,7 +86,11 @@ export class ChunkValues {
     const values = await (keys.length > 1 && database.getMany !== undefined
       ? reading(() => database.getMany!(keys, encodings))
       : Promise.all(keys.map((key) => readValue(database, key))))
-    return values.flatMap((value, index) => (value === undefined ? [] : { end: ends[index]!, value }))
+    const found: ChunkValue[] = []
+    values.forEach((value, index) => {
+      if (value !== undefined) found.push({ end: ends[index]!, value })
+    })
+    return found
   }
 
   #key({ segment, run }: Extent, end: Offset): Uint8Array {

@@ -139,7 +139,13 @@ export class ExtentReader implements BatchSource {
     }
   }
 
-  async #fetch(extent: Extent, from: Offset, to: Offset, maxBytes: number, mayTrim = false): Promise<Chunk[]> {
+  async #fetch(
+    extent: Extent,
+    from: Offset,
+    to: Offset,
+    maxBytes: number,
+    mayTrim = false,
+  ): Promise<Chunk[]> {
     const { segment, run } = extent
     const chunks: Chunk[] = []
     let problem = 'is missing'
@@ -167,7 +173,11 @@ export class ExtentReader implements BatchSource {
 
 /** @throws LOG_CORRUPT if the chunks are neighbours, and `next` was not written after `previous` */
 function checkChain(previous: Chunk | undefined, next: Chunk | undefined): void {
-  if (next !== undefined && previous?.endOffset === next.baseOffset && previous.checksum !== next.previousChecksum)
+  if (
+    next !== undefined &&
+    previous?.endOffset === next.baseOffset &&
+    previous.checksum !== next.previousChecksum
+  )
     throw chunkError(next.baseOffset, 'breaks the chain of checksums')
 }
 

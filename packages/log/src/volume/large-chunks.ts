@@ -38,7 +38,11 @@ export class LargeChunks {
   }
 }
 
-function countToExceed<Item>(items: readonly Item[], maxBytes: number, bytesOf: (item: Item) => number): number {
+function countToExceed<Item>(
+  items: readonly Item[],
+  maxBytes: number,
+  bytesOf: (item: Item) => number,
+): number {
   let sum = 0
   const last = items.findIndex((item) => (sum += bytesOf(item)) > maxBytes)
   return last < 0 ? items.length : last + 1
