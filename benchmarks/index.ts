@@ -57,9 +57,12 @@ const [part, secondPart] = (['transactions', 'growth'] as const).filter((option)
 if (part !== undefined && (name !== 'kafka' || values.plot || secondPart !== undefined))
   fail(`--${part} selects rows of the benchmark "kafka", and cannot be used with --plot or another selection`)
 const withRelease = [
+  'documents',
   'event-store',
+  'fold',
   'instructions',
   'kafka',
+  'log-reads',
   'partitions',
   'quorum',
   'store-tables',
