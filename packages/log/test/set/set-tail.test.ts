@@ -63,3 +63,27 @@ t.test('every range equals that part of the whole, after truncations, replacemen
     }
   }
 })
+
+t.test('a tail continues when space reclamation moves the chunk that it is reading', async (t) => {
+  const { database, set, a, b } = await open(t)
+  await b.append(batchesOf(100))
+  await a.append(batchesOf(2))
+  await b.close()
+  await set.delete('b')
+  const held = database.holdNextRead()
+  const reading = read(set)
+  const release = await held
+  await set.compact()
+  release()
+  t.strictSame(await reading, [
+    [101, 'a', 0],
+    [102, 'a', 1],
+  ])
+})
+
+t.test('a tail reports a chunk that is missing although nothing has moved it', async (t) => {
+  const { database, set, a } = await open(t)
+  await a.append(batchesOf(2))
+  await database.change(await database.chunkKey(2), () => undefined)
+  await t.rejects(read(set), { code: 'LOG_CORRUPT' })
+})

@@ -131,3 +131,22 @@ t.test('a set that deletes a standalone log outdates its opener', async (t) => {
   await set.delete('log')
   await t.rejects(log.append(batch('next')), outdated)
 })
+
+t.test('an opener does not wait for the whole queue of a busy one', async (t) => {
+  const database = new FaultyDatabase()
+  await createLog({ database })
+  await using busy = await openLog({ database, maxWriteBatches: 1 })
+  await using other = await openLog({ database })
+  database.hold()
+  const appends = Array.from({ length: 50 }, () => busy.append(batch('busy')))
+  await setImmediate()
+  const refused = other.append(batch('other'))
+  const endAtRefusal = refused.then(
+    () => Infinity,
+    () => busy.endOffset,
+  )
+  await setImmediate()
+  database.release()
+  await Promise.all([...appends, t.rejects(refused, outdated)])
+  t.ok((await endAtRefusal) < 5, `it waited for ${await endAtRefusal} of 50 writes`)
+})
