@@ -1,3 +1,4 @@
+// Virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fields, integer, matching, systemClock, systemRandom } from '@quorate/base'
 import { startProxy, until } from '@quorate/testkit'
