@@ -25,6 +25,20 @@ const packr = new Packr({
   useBigIntExtension: true,
 })
 
+/** A smaller value is cheap to pack again, and a larger one would retain too much memory. */
+const rememberedBytes = { min: 256, max: 256 * 1024 } as const
+
+/**
+ * The last large field that was packed as input. The leader packs and unpacks it again after parsing, and a third time if the command
+ * stores it. While the value stays equal, those steps reuse these results. `wire` never leaves this module.
+ */
+let lastInput: { readonly bytes: Buffer; unpacked?: Unpacked } | undefined
+
+interface Unpacked {
+  readonly wire: unknown
+  readonly elements: number
+}
+
 /**
  * The general codec: msgpackr serializes any storable value, without a schema.
  *
@@ -34,10 +48,15 @@ const packr = new Packr({
 export function packedCodec(kind: string, depth = 0): Codec {
   const use = kind === 'input' ? kind : 'other'
   return {
-    write: (out, value) => out.extension(packedExtension, packr.pack(toWire(value, depth, use))),
+    write: (out, value) => out.extension(packedExtension, pack(value, depth, use)),
     read(from) {
       const bytes = from.extensionData(packedExtension)
-      return fromWire(unpack(bytes, from), depth, from.isImage && from.freezes ? 'image' : use)
+      const { wire, elements } =
+        lastInput?.bytes.length === bytes.length && lastInput.bytes.equals(bytes)
+          ? (lastInput.unpacked ??= unpack(lastInput.bytes))
+          : unpack(bytes)
+      from.addElements(elements)
+      return fromWire(wire, depth, from.isImage && from.freezes ? 'image' : use)
     },
     accepts: (value) => value !== undefined || !['set', 'map', 'object'].includes(kind),
     composites: [],
@@ -51,24 +70,48 @@ export function isAtPacked(from: ByteReader): boolean {
   return from.extensionType === packedExtension
 }
 
+/** The result is valid until the next call. @throws ValueError */
+function pack(value: unknown, depth: number, use: Use): Uint8Array {
+  const last = use === 'input' ? undefined : lastInput
+  if (last?.unpacked !== undefined && hasWire(value, last.unpacked.wire, depth)) return last.bytes
+  const bytes = packr.pack(toWire(value, depth, use))
+  if (use === 'input' && bytes.length >= rememberedBytes.min && bytes.length <= rememberedBytes.max)
+    lastInput = { bytes: Buffer.from(bytes) }
+  return bytes
+}
+
+/** Whether {@link toWire} would return `wire`. It recognizes only primitives, dates, arrays and plain objects. */
+function hasWire(value: unknown, wire: unknown, depth: number): boolean {
+  if (depth > maxDepth) return false
+  if (typeof value !== 'object' || value === null) return Object.is(value, wire)
+  if (Array.isArray(value)) {
+    if (!Array.isArray(wire) || wire[0] !== tag.array || wire.length !== value.length + 1) return false
+    for (let i = 0; i < value.length; i++)
+      if (!(i in value) || !hasWire(value[i], wire[i + 1], depth + 1)) return false
+    return true
+  }
+  if (!isPlainObject(value))
+    return isInstance(value, Date) && isInstance(wire, Date) && value.getTime() === wire.getTime()
+  if (!isInstance(wire, Map) || Symbol.iterator in value || Object.hasOwn(value, '__proto__')) return false
+  const names = Object.keys(value)
+  if (names.length !== wire.size) return false
+  let index = 0
+  for (const [name, item] of wire)
+    if (name !== names[index++] || !hasWire(value[name as string], item, depth + 1)) return false
+  return true
+}
+
 /** Tags what MessagePack has no type for, and refuses what msgpackr would change silently. @throws ValueError */
 function toWire(value: unknown, depth: number, use: Use): unknown {
   if (depth > maxDepth) throw new ValueError(`it is nested more than ${maxDepth} deep, or holds itself`)
   if (typeof value === 'string') return wellFormed(value)
   if (typeof value === 'function' || typeof value === 'symbol') throw cannotStore(value)
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? [tag.negativeZero] : value
-  const nested = (item: unknown, step: string | number): unknown => {
-    try {
-      return toWire(item, depth + 1, use)
-    } catch (error) {
-      throw inside(step, error)
-    }
-  }
   if (Array.isArray(value)) {
     const wire: unknown[] = [tag.array]
     for (let i = 0; i < value.length; i++) {
       if (!(i in value)) throw inside(i, new ValueError('a hole in an array cannot be stored'))
-      wire.push(nested(value[i], i))
+      wire.push(nestedToWire(value[i], i, depth, use))
     }
     return wire
   }
@@ -76,10 +119,27 @@ function toWire(value: unknown, depth: number, use: Use): unknown {
     if (Symbol.iterator in value) throw new ValueError('an iterator cannot be stored')
     if (Object.hasOwn(value, '__proto__'))
       throw inside('__proto__', new ValueError(`'__proto__' is not allowed as a property name`))
-    return new Map(Object.keys(value).map((name) => [wellFormed(name), nested(value[name], name)]))
+    const wire = new Map<string, unknown>()
+    for (const name of Object.keys(value))
+      wire.set(wellFormed(name), nestedToWire(value[name], name, depth, use))
+    return wire
   }
-  if (isInstance(value, Set)) return [tag.set, ...[...value].map(nested)]
-  if (isInstance(value, Map)) return [tag.map, ...[...value].flat().map((item, i) => nested(item, i >> 1))]
+  return instanceToWire(value, depth, use)
+}
+
+function nestedToWire(item: unknown, step: string | number, depth: number, use: Use): unknown {
+  try {
+    return toWire(item, depth + 1, use)
+  } catch (error) {
+    throw inside(step, error)
+  }
+}
+
+function instanceToWire(value: object, depth: number, use: Use): unknown {
+  if (isInstance(value, Set))
+    return [tag.set, ...[...value].map((item, i) => nestedToWire(item, i, depth, use))]
+  if (isInstance(value, Map))
+    return [tag.map, ...[...value].flat().map((item, i) => nestedToWire(item, i >> 1, depth, use))]
   if (value instanceof Uint8Array) return Buffer.isBuffer(value) ? [tag.buffer, value] : value
   if (isInstance(value, Date) && !Number.isNaN(value.getTime())) return value
   if (value instanceof Marked && use === 'input')
@@ -98,11 +158,12 @@ const marked = '\uFEFF'.padEnd(65)
 let dropsMark: boolean | undefined
 
 /** msgpackr trusts its input, so lengths and extension types are checked first. @throws UnreadableBytesError */
-function unpack(bytes: Uint8Array, outer: ByteReader): unknown {
+function unpack(bytes: Uint8Array): Unpacked {
   guard.reset(bytes).skip({ standardOnly: true })
-  outer.addElements(guard.elements)
+  const { elements } = guard
   try {
-    return mayLoseMark(bytes) ? unpackAroundStrings(guard.reset(bytes)) : packr.unpack(bytes)
+    const wire: unknown = mayLoseMark(bytes) ? unpackAroundStrings(guard.reset(bytes)) : packr.unpack(bytes)
+    return { wire, elements }
   } catch (cause) {
     throw new UnreadableBytesError(`a packed value is damaged: ${String(cause)}`, { cause })
   }
@@ -131,9 +192,7 @@ function unpackAroundStrings(from: ByteReader): unknown {
 function fromWire(wire: unknown, depth: number, use: Use): unknown {
   if (typeof wire !== 'object' || wire === null) return wire
   if (depth > maxDepth) throw new UnreadableBytesError(`they are nested more than ${maxDepth} deep`)
-  if (wire instanceof Uint8Array) return new Uint8Array(wire)
-  if (isInstance(wire, Date) && !Number.isNaN(wire.getTime()))
-    return use === 'image' ? immutableDate(wire) : wire
+  if (Array.isArray(wire)) return taggedFromWire(wire, depth, use)
   if (isInstance(wire, Map)) {
     const object: Record<string, unknown> = {}
     for (const [name, item] of wire) {
@@ -142,7 +201,13 @@ function fromWire(wire: unknown, depth: number, use: Use): unknown {
     }
     return Object.freeze(object)
   }
-  if (!Array.isArray(wire)) throw damaged()
+  if (wire instanceof Uint8Array) return new Uint8Array(wire)
+  if (!isInstance(wire, Date) || Number.isNaN(wire.getTime())) throw damaged()
+  const date = new Date(wire.getTime())
+  return use === 'image' ? immutableDate(date) : date
+}
+
+function taggedFromWire(wire: readonly unknown[], depth: number, use: Use): unknown {
   if (wire[0] === tag.buffer && wire[1] instanceof Uint8Array)
     return use === 'image' ? rowBuffer(wire[1]) : ownBuffer(wire[1])
   const items = wire.slice(1).map((item) => fromWire(item, depth + 1, use))
