@@ -72,11 +72,14 @@ const needs: { readonly [Name in CommandName]: Needs<Name> } = {
   reportLogEnds: clusterAction,
   // The leader runs these periodically.
   fenceSilentBrokers: clusterAction,
+  runBalancer: clusterAction,
   balanceLeaders: clusterAction,
   electUncleanLeaders: clusterAction,
   sweepExpiredTokens: clusterAction,
 
   unregisterBroker: alter,
+  alterBrokerDrain: alter,
+  alterBalancer: alter,
   updateFeatures: alter,
   createAcls: alter,
   deleteAcls: alter,
@@ -108,6 +111,9 @@ const needs: { readonly [Name in CommandName]: Needs<Name> } = {
   expireDelegationToken: asRequester,
 
   describeCluster: describe,
+  describeBalancer: describe,
+  describeBrokerStop: describe,
+  planReassignments: describe,
   countReplicas: describe,
   describeFeatures: describe,
   describeProducerIds: describe,

@@ -21,15 +21,19 @@ import { deleteTopics } from './operations/topics/delete-topics.ts'
 import { alterPartition } from './operations/partitions/alter-partition.ts'
 import { alterPartitionReassignments } from './operations/partitions/alter-partition-reassignments.ts'
 import { assignReplicasToDirectories } from './operations/partitions/assign-replicas-to-directories.ts'
-import { balanceLeaders, electUncleanLeaders, looking } from './operations/partitions/auto-election.ts'
+import { balanceLeaders, electUncleanLeaders } from './operations/partitions/auto-election.ts'
 import { electLeaders } from './operations/partitions/elect-leaders.ts'
 import { partitionHealth } from './operations/partitions/health.ts'
 import { withHealth } from './state/with-health.ts'
 import { type ControllerSettings, defaultSettings } from './operations/settings.ts'
+import { balancerParts } from './operations/balancer/parts.ts'
+import { looking } from './state/looking.ts'
 
 /**
  * Returns the controller's store definition, with its records and operations, for the given settings. An application can add its own
  * parts, as in `{ ...defineController(), aliases }`. Record ids from 200 are reserved for those: no release of the controller uses one.
+ *
+ * @throws TypeError if `balancer` is invalid
  */
 export function defineController(given: ControllerSettings = {}) {
   const settings = { ...defaultSettings, ...given }
@@ -60,6 +64,7 @@ export function defineController(given: ControllerSettings = {}) {
     alterPartitionReassignments: alterPartitionReassignments(settings),
     assignReplicasToDirectories: assignReplicasToDirectories(settings),
     ...restoreParts,
+    ...balancerParts(settings),
     ...descriptions(settings),
   }
 }

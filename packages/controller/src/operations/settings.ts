@@ -2,10 +2,22 @@ import type { Place } from './placement/placement.ts'
 import { placePartitions } from './placement/striped-placer.ts'
 import type { AlterConfigPolicy, CreateTopicPolicy } from './policies.ts'
 
+/** Options of the balancer. */
+export interface BalancerSettings {
+  /** Milliseconds without a heartbeat after which a broker's replicas are replaced; at least `sessionTimeoutMs`. @default 300_000 */
+  readonly replaceAfterMs?: number | undefined
+  /** The copies that a broker sends at once, and those that it receives; from 1 to 100. @default 2 */
+  readonly maxCopiesPerBroker?: number | undefined
+  /** What a broker with `replication` sends, and what it fetches, for those copies. It does not limit an application's own copies. @default no limit */
+  readonly throttleBytesPerSecond?: number | undefined
+}
+
 /** Options of `defineController`. Only the active controller's settings take effect, so nodes may differ during a rollout. */
 export interface ControllerSettings {
   /** Places the replicas of new partitions. @default striped across racks and brokers, as in Kafka */
   readonly place?: Place
+  /** Turns on the balancer, which replaces lost and drained brokers and fills new ones. It does not call `place`. @default false */
+  readonly balancer?: boolean | BalancerSettings | undefined
   /**
    * The replication factor of a topic that names none, if the cluster's `default.replication.factor` is unset. It is capped at
    * the number of brokers. @default 1
@@ -42,6 +54,7 @@ export type Settings = Required<ControllerSettings>
 /** Kafka's defaults. */
 export const defaultSettings: Settings = {
   place: placePartitions,
+  balancer: false,
   defaultReplicationFactor: 1,
   createTopicPolicy: () => undefined,
   alterConfigPolicy: () => undefined,

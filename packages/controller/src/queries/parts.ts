@@ -1,5 +1,6 @@
 import type { Settings } from '../operations/settings.ts'
 import { countReplicas } from './count-replicas.ts'
+import { describeBrokerStop } from './describe-broker-stop.ts'
 import { describeCluster } from './describe-cluster.ts'
 import { describeFeatures } from './describe-features.ts'
 import { describePartitions } from './describe-partitions.ts'
@@ -20,6 +21,7 @@ export const descriptions = (settings: Settings) => ({
   describeTopics,
   describePartitions,
   countReplicas,
+  describeBrokerStop,
   describeFeatures,
   describeProducerIds,
   readConfigs: readConfigs(settings),

@@ -1,6 +1,7 @@
 import type { RecordOf } from '@quorate/store'
 import type { Controller } from '../definition.ts'
 import { type Data, translations } from './translations.ts'
+import { balancerResource } from '../state/balancer-rows.ts'
 
 /** A metadata record of Apache Kafka 4.1 (KIP-631), in its latest version. Tagged fields with default values may be absent. */
 export interface KRaftRecord {
@@ -14,9 +15,14 @@ export interface KRaftRecord {
  * Converts a store record to the equivalent KRaft record, secrets included. {@link fromKRaft} reverses it, except that KRaft
  * cannot express the failure of a broker's last log directory.
  *
- * @returns undefined for records that KRaft does not have: `clusterId`, `sweeps`, `turns`, `silences`, `emptyReplicas`, and those of an application
+ * @returns undefined for records that KRaft does not have: `clusterId`, `sweeps`, `turns`, `silences`, `emptyReplicas`, and those of the balancer or an application
  */
 export function toKRaft(record: RecordOf<Controller>): KRaftRecord | undefined {
+  if (
+    record.type === 'configs' &&
+    ('set' in record ? record.set.resourceType : record.delete[0]) === balancerResource
+  )
+    return undefined
   const found = translations.find(({ part, action }) => part === record.type && action in record)
   if (found === undefined) return undefined
   const said = (record as Data)[found.action]

@@ -26,3 +26,9 @@ export function replicaDirectory(
 ): string | undefined {
   return directories[replicas.indexOf(brokerId)]
 }
+
+const offlineDirectories: ReadonlySet<string> = new Set(Object.values(OfflineDirectory))
+
+export function isOfflineDirectory(directory: string): boolean {
+  return offlineDirectories.has(directory)
+}

@@ -238,6 +238,7 @@ export class NodeStatus {
     return {
       image: engine.imageOf(replica.folded.state),
       nowMs: clock.now(),
+      term: this.#leadership?.term ?? 0,
       isLeader: this.#leadership?.isOwn === true,
     }
   }

@@ -4,6 +4,7 @@ import { type Failure, failure } from '../../failure.ts'
 import type { Settings } from '../settings.ts'
 import { configsFault, type Resource, resourceFault } from './check-configs.ts'
 import { ConfigResource, type ConfigsImage } from '../../state/configs.ts'
+import { ownRates, rateKey } from '../../state/balancer-rows.ts'
 
 /** New config values by name; null deletes one. */
 export type ConfigChanges = ReadonlyMap<string, string | null>
@@ -68,6 +69,8 @@ export function writeChanges(tx: Cluster, resource: Resource, changes: ConfigCha
     if (resourceType !== ConfigResource.broker && value === (own.get(name) ?? null)) continue
     if (value === null) tx.configs.delete([resourceType, resourceName, name])
     else tx.configs.set({ resourceType, resourceName, name, value })
+    // The balancer must not remove a rate that an operator has set, even to the same value.
+    if (resourceType === ConfigResource.broker) ownRates.delete(tx, rateKey(resourceName, name))
     // Replicas that were eligible under the previous minimum may not have every committed record now.
     if (name === minimum && hasEligibleLeaders(tx))
       clearEligibleLeaders(tx, resourceType === ConfigResource.topic ? resourceName : '')

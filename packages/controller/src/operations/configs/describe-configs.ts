@@ -6,6 +6,7 @@ import { definitionsOf, type Resource, resourceFault } from './check-configs.ts'
 import { type ConfigDefinition, type ConfigType, asRead } from './config-type.ts'
 import { ConfigResource } from '../../state/configs.ts'
 import { topicDefault } from './effective.ts'
+import { balancerResource } from '../../state/balancer-rows.ts'
 
 /** Kafka's config sources: the resource itself, the default for all brokers, or the built-in default. */
 export const ConfigSource = {
@@ -72,6 +73,7 @@ export function describeConfigs(
 
 /** Whether a config's values are hidden: passwords, and configs that Kafka does not define. */
 export function isSecret(resourceType: number, name: string): boolean {
+  if (resourceType === balancerResource) return false
   const definition = definitionsOf.get(resourceType)?.get(name)
   return definition === undefined || definition.type === 'PASSWORD'
 }

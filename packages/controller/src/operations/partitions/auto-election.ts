@@ -1,4 +1,4 @@
-import { again, command, memory } from '@quorate/store/core'
+import { again, command } from '@quorate/store/core'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import type { Settings } from '../settings.ts'
 import { changePartition } from './change-partition.ts'
@@ -6,16 +6,19 @@ import { deleteObsolete } from '../../state/emptiness.ts'
 import type { Election } from './partition-change.ts'
 import { beforeAll, type PartitionSlice } from '../../state/packed/partition-rows.ts'
 import { rulesByTopic, type TopicRules } from './rules.ts'
+import { looking } from '../../state/looking.ts'
+import { endAbandonedMoves } from './own-moves.ts'
 
-/** The cursors of the periodic scans. A new leader starts from the beginning. */
-export const looking = memory({}, () => ({ misled: beforeAll, leaderless: beforeAll, empty: beforeAll }))
-
-/** Moves partition leadership back to the preferred replicas. The active controller runs it periodically. */
-export const balanceLeaders = ({ balanceIntervalMs, partitionsInTurn }: Settings) =>
+/**
+ * Moves partition leadership back to the preferred replicas. The active controller runs it periodically. It also removes the
+ * throttles of a balancer that has been turned off.
+ */
+export const balanceLeaders = ({ balancer, balanceIntervalMs, partitionsInTurn }: Settings) =>
   command(
     { ...cluster, looking },
     {},
     (tx) => {
+      if (!balancer && endAbandonedMoves(tx)) return again
       if (tx.partitions.rows.misled === 0) return undefined
       const slice = tx.partitions.rows.those('isMisled', tx.looking.misled, partitionsInTurn)
       elect(tx, slice, () => 'preferred')

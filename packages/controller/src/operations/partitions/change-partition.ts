@@ -3,6 +3,7 @@ import { completeReplicas, isInDoubt, uncleanEpochs } from '../../state/comparis
 import type { Partition } from '../../state/partition.ts'
 import { emptyAt, emptyOf, hasOwnData, storeEmpty, writeChange } from '../../state/emptiness.ts'
 import { partitionChange, type PartitionRules, type PartitionTarget } from './partition-change.ts'
+import { isReassigning } from '../../state/reassigning.ts'
 
 /**
  * Writes the change that takes a partition to its target.
@@ -43,8 +44,4 @@ export function completeReassignment(tx: Cluster, partition: Partition, rules: P
   if (!isReassigning(partition) || partition.leader === -1 || partition.leaderRecoveryState !== 0) return
   const change = partitionChange(partition, {}, rules)
   if ((change?.addingReplicas ?? change?.removingReplicas) !== undefined) writeChange(tx, change!)
-}
-
-function isReassigning({ addingReplicas, removingReplicas }: Partition): boolean {
-  return addingReplicas.length + removingReplicas.length > 0
 }

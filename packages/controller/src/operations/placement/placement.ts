@@ -9,7 +9,7 @@ export interface Placement {
   readonly partitions: number
   /** At most the number of `brokers`. */
   readonly replicationFactor: number
-  /** The candidate brokers. At least one is unfenced. */
+  /** The candidate brokers. At least one is unfenced. Drained brokers are among them only if the others are too few. */
   readonly brokers: readonly UsableBroker[]
   /** Returns a number in [0, 1). */
   readonly random: () => number

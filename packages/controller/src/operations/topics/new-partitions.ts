@@ -6,6 +6,8 @@ import type { Partition } from '../../state/partition.ts'
 import { directoryOf } from '../partitions/rules.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { Settings } from '../settings.ts'
+import { drainedBrokers } from '../../state/balancer-rows.ts'
+import { withoutDrained } from '../placement/without-drained.ts'
 
 /** Partitions that one request may make. */
 export const mostPartitions = 10_000
@@ -105,5 +107,5 @@ export function placed(
   }
   if (brokers.every(({ fenced }) => fenced))
     return failure('INVALID_REPLICATION_FACTOR', 'all brokers are fenced, so no leader can be elected')
-  return place({ brokers, ...placement })
+  return place({ brokers: withoutDrained(brokers, drainedBrokers(tx), replicationFactor), ...placement })
 }

@@ -5,6 +5,7 @@ import type { CommandExecutorOptions } from './executor-options.ts'
 export class CallContext implements Leading {
   readonly up: Leading['up']
   readonly restoredAt: Leading['restoredAt']
+  readonly term: Leading['term']
   readonly random: Leading['random']
   readonly memories: Memories
   readonly others: NonNullable<Leading['others']>
@@ -13,7 +14,7 @@ export class CallContext implements Leading {
   readonly entities: Leading['entities']
 
   constructor(
-    { up, restoredAt, random }: CommandExecutorOptions,
+    { up, restoredAt, term, random }: CommandExecutorOptions,
     memories: Memories,
     others: CallContext['others'],
     now: number,
@@ -22,6 +23,7 @@ export class CallContext implements Leading {
   ) {
     this.up = up
     this.restoredAt = restoredAt
+    this.term = term
     this.random = random
     this.memories = memories
     this.others = others

@@ -38,6 +38,8 @@ export interface CommandExecutorOptions {
   readonly up: () => number
   /** See `Store.restoredAt`. @default 0 */
   readonly restoredAt?: (() => number) | undefined
+  /** See `Leadership.term`. @default 0 */
+  readonly term?: number | undefined
   /** See `EventTypeGuard.hasAccepted`. @default false */
   readonly hasAcceptedTypes?: (() => boolean) | undefined
   readonly limits: ExecutorLimits

@@ -60,6 +60,7 @@ export class LeaderTerm {
         time,
         up,
         restoredAt: options.restoredAt,
+        term: number,
         hasAcceptedTypes: options.hasAcceptedTypes,
         calls,
         disk,

@@ -8,6 +8,8 @@ export interface HealthView<D extends Definition = Definition> {
   /** On the monotonic clock. */
   readonly nowMs: number
   readonly isLeader: boolean
+  /** The commands of the current leader see it as `at.term`. */
+  readonly term: number
 }
 
 /** A monitor serves it as `quorate_${name}`. */

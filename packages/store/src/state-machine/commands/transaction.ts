@@ -28,6 +28,8 @@ export interface Leading {
   up(): number
   /** See `Store.restoredAt`. @default 0 */
   readonly restoredAt?: (() => number) | undefined
+  /** See `Leadership.term`. @default 0 */
+  readonly term?: number | undefined
   /** The caller, unless it is the leader itself. */
   readonly call?: {
     readonly session?: { readonly id: number }
@@ -340,6 +342,10 @@ class Moment implements CommandAt {
   }
   get restoredAt(): number {
     return this.#leading.restoredAt?.() ?? 0
+  }
+  /** Internal: a command logs it, so that a part's health check can tell which leader wrote a row. */
+  get term(): number {
+    return this.#leading.term ?? 0
   }
   get principal(): string | undefined {
     return this.#leading.call?.onBehalfOf?.principal

@@ -1,0 +1,64 @@
+import type { Cluster } from '../../../state/cluster.ts'
+import type { Heard } from '../../../state/heartbeats.ts'
+import { type BrokerRole, rolesOf } from '../planner/input.ts'
+import { Durations } from './durations.ts'
+import { type BalancerOptions, overdueMs } from './options.ts'
+
+export type Listening = Cluster & { readonly heartbeats: ReadonlyMap<number, Heard> }
+
+/** A silence is logged this often within the delay, so a failover prolongs the delay by at most such a part. */
+const recordsInDelay = 10
+
+/** Decides which brokers are lost. */
+export class Absences {
+  /** Why absent brokers keep the balancer from working, if that has lasted too long. */
+  stall: string | undefined
+  readonly #options: BalancerOptions
+  readonly #unheard = new Durations<number>()
+  readonly #away = new Durations<number>()
+
+  constructor(options: BalancerOptions) {
+    this.#options = options
+  }
+
+  roles(tx: Listening, up: number): BrokerRole[] {
+    const fenced = Array.from(tx.brokers).flatMap((broker) => (broker.fenced ? [broker.brokerId] : []))
+    const lost = this.#lostAmong(tx, fenced, up)
+    // So many at once suggest an outage, and the others may lack the room for their replicas.
+    const isOutage = fenced.length * 3 > tx.brokers.size
+    const roles = rolesOf(tx, lost).map((broker) => (isOutage && broker.isLeaving ? kept(broker) : broker))
+    const away = roles.filter(({ role }) => role === 'away').map(({ brokerId }) => brokerId)
+    this.#away.update(away, up)
+    const late = away.find((id) => this.#away.of(id) >= this.#options.replaceAfterMs + overdueMs)
+    if (isOutage && lost.length > 0)
+      this.stall = `${fenced.length} of ${tx.brokers.size} brokers are silent, which is over a third, so only unregistered ones are replaced; start or unregister broker ${lost.slice(0, 10).join(', ')}`
+    else if (late === undefined) this.stall = undefined
+    else
+      this.stall = `broker ${late} sends heartbeats but does not serve, so replicas are not evened; restart it or drain it`
+    return roles
+  }
+
+  #lostAmong(tx: Listening, fenced: readonly number[], up: number): number[] {
+    const { replaceAfterMs, sessionTimeoutMs } = this.#options
+    // A registration has no heartbeat time until its first heartbeat.
+    const heardMs = (id: number): number => tx.heartbeats.get(id)?.atMs ?? -Infinity
+    this.#unheard.update(
+      fenced.filter((id) => heardMs(id) === -Infinity),
+      up,
+    )
+    const lost: number[] = []
+    for (const brokerId of fenced) {
+      const silentMs = heardMs(brokerId) === -Infinity ? this.#unheard.of(brokerId) : up - heardMs(brokerId)
+      const notedMs = tx.silences.get(brokerId)?.silentMs ?? sessionTimeoutMs
+      if (notedMs < replaceAfterMs && silentMs >= notedMs + replaceAfterMs / recordsInDelay)
+        tx.silences.set({ brokerId, silentMs: Math.floor(silentMs) })
+      // A broker that has returned during a failover needs time to reach the new controller.
+      if (silentMs >= replaceAfterMs && up >= sessionTimeoutMs) lost.push(brokerId)
+    }
+    return lost
+  }
+}
+
+function kept(broker: BrokerRole): BrokerRole {
+  return { ...broker, role: broker.role === 'bare' ? 'bare' : 'away', isLeaving: false }
+}

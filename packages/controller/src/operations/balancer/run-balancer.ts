@@ -1,0 +1,22 @@
+import { again, command } from '@quorate/store/core'
+import { cluster } from '../../state/cluster.ts'
+import { heartbeats } from '../../state/heartbeats.ts'
+import { looking } from '../../state/looking.ts'
+import { withHealth } from '../../state/with-health.ts'
+import { Balancer } from './driver/balancer.ts'
+import type { BalancerOptions } from './driver/options.ts'
+import { balancerHealth } from './health.ts'
+import { perTerm } from './per-term.ts'
+
+/** Starts the balancer's next moves. The active controller runs it periodically. Without the `balancer` setting, it does nothing. */
+export const runBalancer = (options: BalancerOptions | undefined) => {
+  const balancerOf = perTerm(() => options && new Balancer(options))
+  const run = command(
+    { ...cluster, heartbeats, looking },
+    {},
+    // The term is not part of the store's public types.
+    (tx, _, at) => (balancerOf(tx)?.step(tx, at.up, Reflect.get(at, 'term') as number) ? again : undefined),
+    options && { every: Math.min(500, options.sessionTimeoutMs / 8) },
+  )
+  return options === undefined ? run : withHealth(run, () => balancerHealth)
+}

@@ -1,0 +1,106 @@
+import type { Cluster } from './cluster.ts'
+import type { ConfigsImage } from './configs.ts'
+
+/** The resource type of the balancer's rows in `configs`. Kafka has no such type, so the config operations refuse it. */
+export const balancerResource = 110
+
+type Writable = Pick<Cluster, 'configs'>
+
+/** The rows of one resource name, with JSON values. */
+class BalancerRows<Value> {
+  readonly #resourceName: string
+
+  constructor(resourceName: string) {
+    this.#resourceName = resourceName
+  }
+
+  get({ configs }: ConfigsImage, key: string | number = ''): Value | undefined {
+    const row = configs.get([balancerResource, this.#resourceName, String(key)])
+    return row && (JSON.parse(row.value) as Value)
+  }
+
+  keys({ configs }: ConfigsImage): string[] {
+    return Array.from(configs.prefix([balancerResource, this.#resourceName]), ({ name }) => name)
+  }
+
+  values({ configs }: ConfigsImage): Value[] {
+    const rows = configs.prefix([balancerResource, this.#resourceName])
+    return Array.from(rows, ({ value }) => JSON.parse(value) as Value)
+  }
+
+  /** Writes nothing if the row already has this value. */
+  set({ configs }: Writable, key: string | number, given: Value): void {
+    const name = String(key)
+    const value = JSON.stringify(given)
+    if (configs.get([balancerResource, this.#resourceName, name])?.value === value) return
+    configs.set({ resourceType: balancerResource, resourceName: this.#resourceName, name, value })
+  }
+
+  delete({ configs }: Writable, key: string | number = ''): void {
+    configs.delete([balancerResource, this.#resourceName, String(key)])
+  }
+}
+
+/** A reassignment that the balancer has started. */
+export interface OwnMove {
+  readonly topicId: string
+  readonly partitionId: number
+  /** The target. An operator who gives the partition another one has taken the move over. */
+  readonly replicas: readonly number[]
+  /** Whether the move changes the preferred leader, which is then elected at its end. */
+  readonly elects: boolean
+  /** The brokers that the balancer has added to the topic's lists of throttled replicas, for this partition. */
+  readonly throttled?:
+    | { readonly leader: readonly number[]; readonly follower: readonly number[] }
+    | undefined
+}
+
+/** A throttled rate that the balancer has set on a broker. */
+interface OwnRate {
+  readonly brokerId: number
+  readonly name: string
+  readonly value: string
+}
+
+export interface BalancerStatus {
+  readonly state: 'idle' | 'moving' | 'paused' | 'stalled'
+  /** The cause of a stall, or what an idle balancer waits for. */
+  readonly message: string | null
+}
+
+/** By broker id. */
+export const drains: BalancerRows<true> = new BalancerRows('drain')
+/** By topic name, so that a topic can be exempt from its creation. */
+export const exemptions: BalancerRows<true> = new BalancerRows('exempt')
+export const pause: BalancerRows<true> = new BalancerRows('pause')
+/** By {@link moveKey}. */
+export const ownMoves: BalancerRows<OwnMove> = new BalancerRows('move')
+/** By {@link rateKey}. */
+export const ownRates: BalancerRows<OwnRate> = new BalancerRows('rate')
+export const lastStatus: BalancerRows<BalancerStatus & { readonly term: number }> = new BalancerRows('status')
+
+export function moveKey({ topicId, partitionId }: Pick<OwnMove, 'partitionId' | 'topicId'>): string {
+  return `${topicId}:${partitionId}`
+}
+
+export function rateKey(brokerId: number | string, name: string): string {
+  return `${brokerId}:${name}`
+}
+
+/** @internal */
+export function drainedBrokers(image: ConfigsImage): number[] {
+  return drains
+    .keys(image)
+    .map(Number)
+    .toSorted((a, b) => a - b)
+}
+
+/**
+ * The status of the balancer on the active controller of `term`; `undefined` if that has written none.
+ *
+ * @internal
+ */
+export function balancerStatus(image: ConfigsImage, term: number): BalancerStatus | undefined {
+  const status = lastStatus.get(image)
+  return status?.term === term ? status : undefined
+}
