@@ -27,6 +27,7 @@ export interface NodeRow {
   readonly status: 'fenced' | 'stopping' | 'unknown' | 'unreachable' | 'up'
   readonly address: string | null
   readonly rack: string | null
+  readonly isDrained: boolean
   readonly leaders: number | null
   readonly lagOffsets: number | null
   readonly lagMs: number | null
@@ -55,6 +56,7 @@ export interface ClusterPage {
   readonly partitions: number
   readonly offline: number
   readonly underReplicated: number
+  readonly balancer: 'idle' | 'moving' | 'off' | 'paused' | 'stalled' | 'unknown'
   readonly nodes: readonly NodeRow[]
   readonly problems: readonly Problem[]
   readonly lag: { readonly seconds: number; readonly series: readonly LagSeries[] }

@@ -16,4 +16,4 @@ export {
 } from './state/comparison.ts'
 export { isrConfirmation } from './state/isr-confirmation.ts'
 export { isBelowMinimum } from './state/minimum-isr.ts'
-export { balancerStatus, drainedBrokers } from './state/balancer-rows.ts'
+export { balancerStatus, drainedBrokers, ownMoves } from './state/balancer-rows.ts'

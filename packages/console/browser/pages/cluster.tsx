@@ -1,4 +1,4 @@
-import type { NodeRow } from '../../src/pages.ts'
+import type { ClusterPage, NodeRow } from '../../src/pages.ts'
 import { LagChart } from '../lag-chart.tsx'
 import { Badge, Notice, number, Stats, Table, type Tone } from '../../../monitor/browser/shared/parts.tsx'
 import type { PageProps } from '../parts.tsx'
@@ -10,6 +10,15 @@ const tones: Readonly<Record<NodeRow['status'], Tone>> = {
   stopping: 'warning',
   unreachable: 'critical',
   unknown: 'neutral',
+}
+
+const balancerStates: Readonly<Record<ClusterPage['balancer'], string>> = {
+  off: 'Off',
+  idle: 'Idle',
+  moving: 'Moving',
+  paused: 'Paused',
+  stalled: 'Stalled',
+  unknown: '?',
 }
 
 export function Cluster({ data }: PageProps<'cluster'>) {
@@ -44,6 +53,7 @@ export function Cluster({ data }: PageProps<'cluster'>) {
           ['Partitions', number(data.partitions)],
           ['Offline', number(offline), offline > 0 && 'critical'],
           ['Under-replicated', number(underReplicated), underReplicated > 0 && 'warning'],
+          ['Balancer', balancerStates[data.balancer], data.balancer === 'stalled' && 'warning'],
         ]}
       />
       <div class="columns">
@@ -56,7 +66,20 @@ export function Cluster({ data }: PageProps<'cluster'>) {
         keyOf={({ id }) => id}
         columns={[
           ['Node', ({ id }) => <b>{id}</b>],
-          ['Status', ({ status }) => <Badge tone={tones[status]}>{status}</Badge>],
+          [
+            'Status',
+            ({ status, isDrained }) => (
+              <>
+                <Badge tone={tones[status]}>{status}</Badge>
+                {isDrained && (
+                  <>
+                    {' '}
+                    <Badge tone="neutral">drain</Badge>
+                  </>
+                )}
+              </>
+            ),
+          ],
           ['Roles', ({ roles }) => roles.join(', ')],
           ['Quorum', ({ quorum }) => (quorum === 'leader' ? <b class="accent">leader</b> : quorum)],
           ['Address', ({ address }) => address ?? '–', 'code'],

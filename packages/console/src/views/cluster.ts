@@ -1,6 +1,6 @@
 import type { ReplicasHealth } from '@quorate/broker'
 import type { ControllerImage } from '@quorate/controller'
-import { addressOfEndPoint } from '@quorate/controller/internal'
+import { addressOfEndPoint, balancerStatus, drainedBrokers } from '@quorate/controller/internal'
 import { onCluster } from '@quorate/monitor/internal'
 import { isLoading } from '@quorate/store/internal'
 import { z } from 'zod'
@@ -28,15 +28,17 @@ export const cluster = view({
     for (const { brokerId } of image.brokers) ids.add(brokerId)
     const nodes = [...ids].toSorted((a, b) => a - b).map((id) => nodeRow(id, image, voters, sampled))
     const { rows } = image.partitions
-    const summary = {
+    const leaderId = nodes.find((node) => node.quorum === 'leader')?.id ?? null
+    const summary: Omit<ClusterPage, 'lag' | 'problems'> = {
       clusterId: image.clusterId,
-      leaderId: nodes.find((node) => node.quorum === 'leader')?.id ?? null,
+      leaderId,
       epoch: term,
       offset,
       topics: image.topics.size,
       partitions: rows.size,
       offline: rows.offline.total,
       underReplicated: rows.underReplicated.total,
+      balancer: leaderId === null ? 'unknown' : (balancerStatus(image, term)?.state ?? 'off'),
       nodes,
     }
     const problems = [...problemsOf(summary), ...(isLoading(store) ? [loading] : [])]
@@ -70,6 +72,7 @@ function nodeRow(
     status: status(),
     address: endPoint === undefined ? (voters.get(id) ?? null) : addressOfEndPoint(endPoint),
     rack: broker?.rack ?? null,
+    isDrained: drainedBrokers(image).includes(id),
     leaders: broker === undefined ? null : image.partitions.rows.leaderships(id),
     lagOffsets: sample?.lagOffsets ?? null,
     lagMs: sample?.lagMs ?? null,
@@ -134,6 +137,12 @@ function problemsOf(page: Omit<ClusterPage, 'lag' | 'problems'>): Problem[] {
         text: `${name} is over ${maxLagMs / 1_000} s behind the metadata log.`,
       })
   }
+  // The cause names a topic, which the viewer may not be allowed to see.
+  if (page.balancer === 'stalled')
+    problems.push({
+      severity: 'warning',
+      text: 'The balancer is stalled. Run quorate balancer status for the cause.',
+    })
   if (underReplicated > 0) {
     const text = `${partitions(underReplicated)} under-replicated.`
     problems.push({ severity: 'warning', text, filter: 'under-replicated' })

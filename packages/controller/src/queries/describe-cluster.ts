@@ -1,5 +1,7 @@
 import { command } from '@quorate/store/core'
 import { cluster } from '../state/cluster.ts'
+import { drainedBrokers } from '../state/balancer-rows.ts'
+import type { ConfigsImage } from '../state/configs.ts'
 
 /** Returns the cluster id, the brokers and controllers, and the counts that need no scan of the partitions. */
 export const describeCluster = command(cluster, {}, (tx) => ({
@@ -17,4 +19,11 @@ export const describeCluster = command(cluster, {}, (tx) => ({
   leaderless: tx.partitions.rows.leaderships(-1),
   /** Partitions with a reassignment in progress. */
   reassigning: tx.partitions.rows.reassigning,
+  ...drainsOf(tx),
 }))
+
+/** The field is absent without a drain, as from a controller of 0.10. */
+function drainsOf(image: ConfigsImage): { readonly drainedBrokers?: readonly number[] } {
+  const ids = drainedBrokers(image)
+  return ids.length === 0 ? {} : { drainedBrokers: ids }
+}

@@ -73,7 +73,7 @@ export const drains: BalancerRows<true> = new BalancerRows('drain')
 /** By topic name, so that a topic can be exempt from its creation. */
 export const exemptions: BalancerRows<true> = new BalancerRows('exempt')
 export const pause: BalancerRows<true> = new BalancerRows('pause')
-/** By {@link moveKey}. */
+/** By {@link moveKey}. @internal */
 export const ownMoves: BalancerRows<OwnMove> = new BalancerRows('move')
 /** By {@link rateKey}. */
 export const ownRates: BalancerRows<OwnRate> = new BalancerRows('rate')

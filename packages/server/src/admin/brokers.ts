@@ -35,6 +35,6 @@ async function replicasWarning(
   if (replicas === 0) return undefined
   return (
     `broker ${brokerId} still has ${replicas} ${replicas === 1 ? 'replica' : 'replicas'}, which may have records that no other broker has; ` +
-    'keep its data until quorate reassign has moved them'
+    'keep its data until the balancer or quorate reassign has moved them'
   )
 }

@@ -1,9 +1,12 @@
 import { storeOutputs } from '../store/outputs.ts'
 import { aclsOutput } from './acls.ts'
 import { appliedOutput } from './apply/output.ts'
+import { balancerOutput } from './balancer.ts'
 import { unregisteredOutput } from './brokers.ts'
+import { canStopOutput } from './can-stop.ts'
 import { configChangesOutput, configsOutput } from './configs.ts'
 import { brokersOutput, clusterOutput, partitionsOutput, quorumOutput, topicsOutput } from './descriptions.ts'
+import { drainOutput } from './drain.ts'
 import { dumpOutput } from './dump.ts'
 import { electionsOutput } from './elect-leaders.ts'
 import { featuresOutput } from './features.ts'
@@ -14,6 +17,7 @@ import { producersOutput } from './producers.ts'
 import { quorumMembersOutput } from './quorum.ts'
 import { quotasOutput } from './quotas.ts'
 import { reassignedOutput, reassignmentsOutput, reassignmentStateOutput } from './reassign.ts'
+import { reassignmentPlanOutput } from './reassign-plan.ts'
 import { createdOutput, deletedOutput, grownOutput, topicNamesOutput } from './topics.ts'
 import { userChangeOutput, usersOutput } from './users.ts'
 
@@ -22,6 +26,12 @@ export const commandOutputs = {
   'acls add': aclsOutput,
   'acls list': aclsOutput,
   'acls remove': aclsOutput,
+  'balancer exempt': balancerOutput,
+  'balancer pause': balancerOutput,
+  'balancer resume': balancerOutput,
+  'balancer status': balancerOutput,
+  'brokers can-stop': canStopOutput,
+  'brokers drain': drainOutput,
   'brokers unregister': unregisteredOutput,
   'configs describe': configsOutput,
   'configs set': configChangesOutput,
@@ -50,6 +60,7 @@ export const commandOutputs = {
   'quotas set': quotasOutput,
   'reassign cancel': reassignedOutput,
   'reassign list': reassignmentsOutput,
+  'reassign plan': reassignmentPlanOutput,
   'reassign start': reassignedOutput,
   'reassign verify': reassignmentStateOutput,
   'reassign wait': reassignmentStateOutput,

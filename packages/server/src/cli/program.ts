@@ -4,6 +4,7 @@ import { escapeControls } from '../render/escape.ts'
 import { version } from '../version.ts'
 import { addAccessCommands } from './commands/access.ts'
 import { addBackupCommands } from './commands/backup.ts'
+import { addBalancerCommands } from './commands/balancer.ts'
 import { addClusterCommands } from './commands/cluster.ts'
 import { addDevCommand } from './commands/dev.ts'
 import { addEventsCommand } from './commands/events.ts'
@@ -87,6 +88,7 @@ export function buildProgram(terminal: Terminal): Command {
   addAccessCommands(program, terminal)
   addClusterCommands(program, terminal)
   addReassignCommands(program, terminal)
+  addBalancerCommands(program, terminal)
   addStoredCommands(program, terminal)
   addEventsCommand(program, terminal)
   addStoreCommands(program, terminal)

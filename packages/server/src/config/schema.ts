@@ -25,6 +25,12 @@ const tls = z.strictObject({
   minVersion: z.enum(['TLSv1.2', 'TLSv1.3']).optional(),
 })
 
+const balancer = z.strictObject({
+  replaceAfterMs: z.int().min(1).optional(),
+  maxCopiesPerBroker: z.int().min(1).max(100).optional(),
+  throttleBytesPerSecond: z.int().min(1).optional(),
+})
+
 /** A SASL mechanism. */
 export const saslMechanism = z.enum(['SCRAM-SHA-256', 'SCRAM-SHA-512'])
 
@@ -109,6 +115,7 @@ export const configSchema = z.strictObject({
   fetchMaxWaitMs: milliseconds.default(500),
   pipelinesFetches: z.boolean().optional(),
   sessionTimeoutMs: milliseconds.default(9000),
+  balancer: z.union([z.boolean(), balancer]).optional(),
   heartbeatIntervalMs: milliseconds.default(2000),
   initialRegistrationTimeoutMs: milliseconds.default(60_000),
   controlledShutdownTimeoutMs: milliseconds.default(20_000),
@@ -204,7 +211,16 @@ export function findInconsistency(config: Config): Inconsistency | undefined {
       what: `"heartbeatIntervalMs" (${config.heartbeatIntervalMs}) is more than half of "sessionTimeoutMs" (${config.sessionTimeoutMs})`,
     }
   }
-  return findKafkaInconsistency(config)
+  return findBalancerInconsistency(config) ?? findKafkaInconsistency(config)
+}
+
+function findBalancerInconsistency(config: Config): Inconsistency | undefined {
+  const { replaceAfterMs = Infinity } = typeof config.balancer === 'object' ? config.balancer : {}
+  if (replaceAfterMs >= config.sessionTimeoutMs) return undefined
+  return {
+    path: ['balancer', 'replaceAfterMs'],
+    what: `"balancer.replaceAfterMs" (${replaceAfterMs}) is less than "sessionTimeoutMs" (${config.sessionTimeoutMs})`,
+  }
 }
 
 /** Whether a Kafka listener uses mutual TLS. Unless it says otherwise, it does if it has no other way to authenticate clients. */

@@ -24,3 +24,14 @@ export function warnOfIgnoredSecurity(options: NodeOptions): void {
         `node ${id} at ${address} ignores \`${option}\`; set \`${used}\``,
       )
 }
+
+/** For a node that is only a broker. */
+export function warnOfIgnoredBalancer({
+  id,
+  logger = warningLogger(['STORE_OPTION_IGNORED']),
+}: NodeOptions): void {
+  childLogger(logger).warn(
+    { code: 'STORE_OPTION_IGNORED', option: 'balancer' },
+    `node ${id} is not a controller, and ignores \`balancer\`; set it on the controllers`,
+  )
+}

@@ -17,7 +17,7 @@ import { openHttp } from './open-http.ts'
 import type { NodeOptions } from './options.ts'
 import { untilCurrent, untilReady } from './readiness.ts'
 import { authenticationOf } from './user-mechanisms.ts'
-import { warnOfIgnoredSecurity } from './ignored-options.ts'
+import { warnOfIgnoredBalancer, warnOfIgnoredSecurity } from './ignored-options.ts'
 
 /** A running node: a controller, a broker, or both on one store. */
 export interface Node extends AsyncDisposable {
@@ -85,7 +85,11 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
       'openNode: `controllerAddresses` requires empty `controllers`, and a node that is only a broker',
     )
   const authorization = options.authorizer && new AclAuthorization(options.authorizer, logger)
-  const definition = defineController({ defaultReplicationFactor, ...pick(options, 'sessionTimeoutMs') })
+  const definition = defineController({
+    defaultReplicationFactor,
+    ...pick(options, 'balancer', 'sessionTimeoutMs'),
+  })
+  if (options.balancer && !isController) warnOfIgnoredBalancer(options)
   let opened: Store<Controller> | undefined
   let role: BrokerRole | undefined
   const brokerHandlers = [

@@ -1,6 +1,6 @@
 import type { Clock, Logger, Random } from '@quorate/base'
 import type { EndPoint, PartitionStorage, ReplicationOptions } from '@quorate/broker'
-import type { Credential } from '@quorate/controller'
+import type { Credential, BalancerSettings } from '@quorate/controller'
 import type { FaultInjector, KafkaListenerOptions, KafkaSettings } from '@quorate/kafka'
 import type { RaftTuning } from '@quorate/raft'
 import type { ClientListener } from '@quorate/store'
@@ -101,6 +101,8 @@ export interface NodeOptions {
   readonly raft?: RaftTuning
   /** Milliseconds without a heartbeat after which a broker is fenced and stops serving. @default 9_000 */
   readonly sessionTimeoutMs?: number
+  /** Turns on the balancer while this node is the active controller. Set it on every controller. @default false */
+  readonly balancer?: boolean | BalancerSettings | undefined
   /** Milliseconds between the heartbeats of a broker. @default 2_000 */
   readonly heartbeatIntervalMs?: number
   /** Milliseconds until a broker must have registered for the first time. @default 60_000 */

@@ -31,7 +31,7 @@ export async function chooseReplicas(
     changes.flatMap(({ name, replicationFactor: step }) => (step ? [[name, step.to] as const] : [])),
   )
   if (wanted.size === 0) return []
-  const { brokers } = await controllers.execute.describeCluster()
+  const { brokers, drainedBrokers } = await controllers.execute.describeCluster()
   const candidates = brokers.filter(({ fenced, inControlledShutdown }) => !fenced && !inControlledShutdown)
   const given = new Map<number, number>()
   const chosen: WantedReplicas[] = []
@@ -39,7 +39,7 @@ export async function chooseReplicas(
     const { topic, partitionId } = partition
     const count = wanted.get(topic)!
     if (isMoving(partition) || partition.replicas.length === count) continue
-    const replicas = replicasFor(partition.replicas, count, candidates, given)
+    const replicas = replicasFor(partition.replicas, count, candidates, given, drainedBrokers)
     if (replicas === undefined)
       throw new ServerError(
         'TOPICS_DIFFER',
@@ -62,6 +62,7 @@ interface Candidate {
  * racks without one, then to the brokers that were given the fewest so far.
  *
  * @param given - the number of new replicas per broker; updated by this call
+ * @param drained - brokers that are chosen only if the others are too few
  * @returns undefined if there are too few brokers
  */
 export function replicasFor(
@@ -69,6 +70,7 @@ export function replicasFor(
   count: number,
   candidates: readonly Candidate[],
   given: Map<number, number>,
+  drained: readonly number[] = [],
 ): readonly number[] | undefined {
   const chosen = replicas.slice(0, count)
   const rackOf = (id: number): string | null =>
@@ -76,7 +78,7 @@ export function replicasFor(
   while (chosen.length < count) {
     const racks = new Set(chosen.map(rackOf))
     const weight = ({ brokerId, rack }: Candidate): number =>
-      (racks.has(rack) ? 1_000_000 : 0) + (given.get(brokerId) ?? 0)
+      (drained.includes(brokerId) ? 1e12 : 0) + (racks.has(rack) ? 1_000_000 : 0) + (given.get(brokerId) ?? 0)
     const [next] = candidates
       .filter(({ brokerId }) => !chosen.includes(brokerId))
       .toSorted((a, b) => weight(a) - weight(b) || a.brokerId - b.brokerId)

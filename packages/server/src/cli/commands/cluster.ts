@@ -13,6 +13,7 @@ import {
   requestAction,
   waitingAt,
 } from '../cluster-command.ts'
+import { addDrainCommands } from './balancer.ts'
 
 const id = numberFrom(0)
 
@@ -20,7 +21,8 @@ const id = numberFrom(0)
 export function addClusterCommands(program: Command, terminal: Terminal): void {
   const brokers = program
     .command('brokers')
-    .description('manage broker registrations (see also: describe brokers)')
+    .description('drain, check and unregister brokers (see also: describe brokers)')
+  addDrainCommands(brokers, terminal)
   clusterCommand(brokers.command('unregister'))
     .description('unregister a permanently removed broker; its replicas stay assigned to it')
     .argument('<id>', 'broker ID', id)

@@ -14,6 +14,7 @@ import {
 } from '../../admin/reassign.ts'
 import type { Controllers } from '../../admin/controllers.ts'
 import { removeThrottles } from '../../admin/reassign-throttles.ts'
+import { planReassignment, reassignmentPlanView } from '../../admin/reassign-plan.ts'
 import { readReassignment, type WantedReplicas } from '../../admin/reassignment-file.ts'
 import { clusterCommand, numberFrom, requestAction, waitingAt } from '../cluster-command.ts'
 
@@ -30,6 +31,15 @@ export function addReassignCommands(program: Command, terminal: Terminal): void 
   clusterCommand(reassign.command('list'))
     .description('list reassignments in progress')
     .action(requestAction(terminal, (client) => listReassignments(client), { view: reassignmentsTable }))
+  clusterCommand(reassign.command('plan'))
+    .description(
+      'print a file for reassign start that empties drained and unregistered brokers, and evens the others',
+    )
+    .action(
+      requestAction(terminal, (client) => planReassignment(client, (warning) => terminal.warn?.(warning)), {
+        view: reassignmentPlanView,
+      }),
+    )
   withFile(clusterCommand(reassign.command('start')))
     .description('validate and start the reassignments in a file, and print a rollback plan')
     .option(

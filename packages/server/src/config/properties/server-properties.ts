@@ -25,6 +25,12 @@ const nodeNumbers = {
   initialRegistrationTimeoutMs: 'initial.broker.registration.timeout.ms',
 }
 
+const balancerNumbers = {
+  replaceAfterMs: 'quorate.balancer.replace.after.ms',
+  maxCopiesPerBroker: 'quorate.balancer.max.copies.per.broker',
+  throttleBytesPerSecond: 'quorate.balancer.throttle.bytes.per.second',
+}
+
 const kafkaNumbers = {
   offsetsTopicPartitions: 'offsets.topic.num.partitions',
   offsetsTopicReplicationFactor: 'offsets.topic.replication.factor',
@@ -135,6 +141,7 @@ function translate(file: Properties): ServerProperties {
     ...controllers,
     ...(waitForPeers !== undefined && { waitForPeers }),
     ...(pipelinesFetches !== undefined && { pipelinesFetches }),
+    ...(file.boolean('quorate.balancer.enable') === true && { balancer: numbers(file, balancerNumbers) }),
     tls: nodeTls(file, listeners),
     rack: file.text('broker.rack'),
     ...authorizerOf(file, listeners),

@@ -52,7 +52,7 @@ export class Dispatch {
     if (this.#isCopying || this.#isAnyAway || !hasRoom) return 'waits'
     const partition = currentOf(tx, move)
     if (partition === undefined) return 'obsolete'
-    if (isReassigning(partition) || !this.#isAllowed(tx, move, preferred)) return 'waits'
+    if (isReassigning(partition) || !this.#isAllowed(tx, partition, preferred)) return 'waits'
     add(this.#elections, preferred, 1)
     startMove(tx, partition, move.replicas, undefined)
     return 'started'
@@ -70,7 +70,7 @@ export class Dispatch {
     const partition = currentOf(tx, move)
     if (partition === undefined) return 'obsolete'
     const source = this.#sourceFor(move, partition, receiver)
-    if (source === undefined || !this.#isAllowed(tx, move, receiver)) return 'waits'
+    if (source === undefined || !this.#isAllowed(tx, partition, receiver)) return 'waits'
     if (!this.#limits.take(partition.leader, receiver)) return 'waits'
     const next = added.length === 1 ? replicas : from.with(from.indexOf(source), receiver)
     startMove(tx, partition, next, this.#options.throttleBytesPerSecond)
@@ -96,11 +96,13 @@ export class Dispatch {
   }
 
   /** Other commands run between the steps of a run, so this reads the transaction. */
-  #isAllowed(tx: Cluster, { topicId }: Move, brokerId: number): boolean {
+  #isAllowed(tx: Cluster, { topicId, leader }: Partition, brokerId: number): boolean {
     const role = this.#brokers.get(brokerId)?.role
     return (
       (role === 'target' || role === 'busy') &&
       isActive(tx, brokerId) &&
+      // A fenced broker leads until its sweep reaches the partition.
+      isActive(tx, leader) &&
       drains.get(tx, brokerId) === undefined &&
       pause.get(tx) === undefined &&
       exemptions.get(tx, tx.topics.get(topicId)!.name) === undefined

@@ -27,7 +27,7 @@ export function* evenLeaders(layout: Layout): Steps {
   }
   const sources = new Set(hosts)
   while (sources.size > 0 && !layout.isPlanFull) {
-    const source = sources.values().reduce((a, b) => (b.leaderships.count > a.leaderships.count ? b : a))
+    const source = [...sources].reduce((a, b) => (b.leaderships.count > a.leaderships.count ? b : a))
     const chain = yield* chainFrom(layout, links, source, mean)
     if (chain.length === 0) sources.delete(source)
     for (const [from, to] of chain) if (!layout.isPlanFull) yield* pass(layout, links, from, to)
