@@ -15,7 +15,9 @@ const run = new Map<string, () => Promise<unknown>>([
   ['show', () => execute.describePartitions({ topics: [name] })],
   ['move', () => reassign(rest)],
   ['cancel', () => reassign(null)],
+  ['exempt', () => execute.alterBalancer({ topics: [{ name, exempt: true }] })],
+  ['drain', () => execute.alterBrokerDrain({ brokerId: Number(name), drained: true })],
   ['unregister', () => execute.unregisterBroker({ brokerId: Number(name) })],
 ]).get(verb)
-if (run === undefined) throw new Error('expected create, show, move, cancel or unregister')
+if (run === undefined) throw new Error('expected create, show, move, cancel, exempt, drain or unregister')
 console.dir((await run()) ?? 'done', { depth: null })

@@ -6,7 +6,10 @@ export const sessionTimeoutMs = 4_000
 /** A write needs this many replicas in the ISR. */
 const minInSync = 2
 
-const controller = defineController({ sessionTimeoutMs })
+/** Short, so that a replacement is quick to watch. In production it must exceed a restart; the default is five minutes. */
+const replaceAfterMs = 15_000
+
+const controller = defineController({ sessionTimeoutMs, balancer: { replaceAfterMs } })
 
 /** An index is a topic with these settings, and its shards are the partitions. */
 const indexes = table(

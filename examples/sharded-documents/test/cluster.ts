@@ -14,8 +14,8 @@ import { metadata } from '../src/metadata.ts'
 
 const source = (name: string) => join(import.meta.dirname, '..', 'src', `${name}.ts`)
 
-/** Three controllers and the servers 11 to 13 as processes, with the index `books` of two shards. */
-export async function openCluster(t: Test, replicas = 2) {
+/** Three controllers and the servers 11 to 13 as processes, with the index `books`. Unless `isBalanced`, only the test moves its shards. */
+export async function openCluster(t: Test, replicas = 2, { shards: count = 2, isBalanced = false } = {}) {
   const execArgv = ['--import', join(import.meta.dirname, 'isolation.ts')]
   const controllers = [await freeAddress(), await freeAddress(), await freeAddress()]
   const place = { cwd: t.testdir(), env: { ...process.env, CONTROLLERS: controllers.join() } }
@@ -50,9 +50,10 @@ export async function openCluster(t: Test, replicas = 2) {
   const peers = Object.fromEntries(controllers.map((address, index) => [index + 1, address]))
   const store = await openStore(metadata, { peers, logger: silentLogger })
   t.teardown(() => store.close())
+  await store.execute.alterBalancer({ topics: [{ name: 'books', exempt: !isBalanced }] })
   await store.execute.createIndex({
     name: 'books',
-    shards: 2,
+    shards: count,
     replicas,
     maxLagMs: 1_000,
     copyPauseMs: 100,

@@ -280,6 +280,8 @@ const recordReachNames = [
   'movesThrottled',
   'movesRetargeted',
   'movesCancelled',
+  'balancerMoves',
+  'internalPartitionsBalanced',
   'onlyCopiesLeft',
   'isrsShrunk',
   'isrsExpanded',

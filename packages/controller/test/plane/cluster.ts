@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import type { ControllerSettings } from '../../src/operations/settings.ts'
 import { logComparison } from '../../src/state/comparison.ts'
 import type { Partition } from '../../src/state/partition.ts'
 import { OurController } from '../oracle/our-controller.ts'
@@ -13,10 +14,12 @@ export class TestCluster extends OurController {
     brokers = [1, 2, 3],
     partitionsInTurn = 1_000,
     haveStorage = false,
+    settings = {},
   }: {
     readonly brokers?: readonly number[]
     readonly partitionsInTurn?: number
     readonly haveStorage?: boolean
+    readonly settings?: ControllerSettings
   } = {}) {
     const set = { name: 'eligible.leader.replicas.version', featureLevel: 1 }
     super(
@@ -25,6 +28,7 @@ export class TestCluster extends OurController {
         { type: 'features', set },
       ],
       partitionsInTurn,
+      settings,
     )
     this.#features = haveStorage ? [...features, logComparison] : features
     for (const brokerId of brokers) {

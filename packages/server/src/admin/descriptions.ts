@@ -127,6 +127,8 @@ export const clusterOutput = z.strictObject({
   leaderless: z.int(),
   reassigning: z.int(),
   underReplicated: z.int(),
+  /** Absent if there is none. */
+  drainedBrokers: z.array(z.int()).readonly().optional(),
   quorum: quorumOutput,
   /** @deprecated Use `quorum.leaderId`. */
   controllerId: z.int().optional(),

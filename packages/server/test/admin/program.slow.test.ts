@@ -40,6 +40,12 @@ items:
 
   const lines: readonly (readonly [Path, string])[] = [
     ['configs set', 'topic orders retention.ms=5'],
+    ['brokers drain', '3 --wait'],
+    ['brokers can-stop', '3'],
+    ['balancer pause', ''],
+    ['balancer exempt', 'orders'],
+    ['balancer status', ''],
+    ['balancer resume', ''],
     ['describe cluster', ''],
     ['describe quorum', ''],
     ['describe brokers', ''],
@@ -66,6 +72,7 @@ items:
     ['topics list', ''],
     ['topics delete', 'returns'],
     ['elect-leaders', '--topic orders'],
+    ['reassign plan', ''],
     ['reassign start', `${path}/moves.json`],
     ['reassign list', ''],
     ['reassign verify', `--reassignment-json-file ${path}/moves.json`],
@@ -83,7 +90,8 @@ items:
     const { success, error } = commandOutputs[command].safeParse(JSON.parse(stdout))
     t.ok(success, `${command}: ${error?.message}`)
     const table = await run([...words, '--bootstrap', one])
-    t.notMatch(table.stdout, /^[{[]|undefined|\[object/, command)
+    if (command === 'reassign plan') t.same(JSON.parse(table.stdout), JSON.parse(stdout))
+    else t.notMatch(table.stdout, /^[{[]|undefined|\[object/, command)
   }
   t.same(
     new Set(lines.map(([command]) => command)),

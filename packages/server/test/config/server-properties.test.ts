@@ -23,3 +23,29 @@ t.test('quorate.pipelines.fetches sets pipelinesFetches', async (t) => {
   ].join('\n')
   t.equal(parseServerProperties(properties, 'server.properties').config.pipelinesFetches, true)
 })
+
+t.test('the keys of the balancer take effect only with quorate.balancer.enable', async (t) => {
+  const node = [
+    'process.roles=controller',
+    'node.id=1',
+    'log.dirs=data',
+    'controller.listener.names=CONTROLLER',
+    'listeners=CONTROLLER://localhost:9093',
+    'controller.quorum.voters=1@localhost:9093',
+  ]
+  const parse = (...keys: string[]) =>
+    parseServerProperties(
+      [...node, ...keys.map((key) => `quorate.balancer.${key}`)].join('\n'),
+      'server.properties',
+    )
+  t.match(parse('enable=true', 'max.copies.per.broker=5').config.balancer, { maxCopiesPerBroker: 5 })
+  t.match(parse('max.copies.per.broker=5'), {
+    config: { balancer: undefined },
+    notices: [/ignored: quorate.balancer.max/],
+  })
+  t.throws(() => parse('enable=true', 'max.copies.per.broker=0'), /max.copies.per.broker.* is invalid/)
+  t.throws(
+    () => parse('enable=true', 'replace.after.ms=300'),
+    /replace.after.ms.* is less than "broker.session.timeout.ms"/,
+  )
+})

@@ -76,6 +76,10 @@ t.test('Chromium shows every page of a live cluster', { skip }, async (t) => {
   await page.getByText('No problems.').waitFor()
   await page.getByRole('banner').getByText(`User:${markup}`).waitFor()
   await shows('cluster', /^1upcontroller/, /^3upcontroller, broker/, /^4upbrokerobserver/)
+  await store.execute.alterBrokerDrain({ brokerId: 4, drained: true })
+  await shows('drain', /^4up drainbroker/)
+  await page.getByText('BalancerOff').waitFor()
+  await store.execute.alterBrokerDrain({ brokerId: 4, drained: false })
 
   await keyboard.press('2')
   await shows('topics', /^ordershealthy32/)

@@ -35,7 +35,11 @@ export function brokers(options: ApplicationOptions, extension?: BrokerExtension
   const shared: Shared = {
     ...options,
     // Small steps, so that a new leader often has to resume an operation.
-    definition: defineController({ sessionTimeoutMs, partitionsInTurn: random.pick([2, 500]) }),
+    definition: defineController({
+      sessionTimeoutMs,
+      partitionsInTurn: random.pick([2, 500]),
+      balancer: extension?.balancing?.settings,
+    }),
     sessionTimeoutMs,
     answered: new Set(),
     leading,

@@ -1,5 +1,5 @@
 import type { Broker, BrokerOptions } from '@quorate/broker'
-import type { Controller, ControllerImage } from '@quorate/controller'
+import type { BalancerSettings, Controller, ControllerImage } from '@quorate/controller'
 import type { Store } from '@quorate/store'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import type { LeadingWatch } from '../coordination/checks/leading.ts'
@@ -10,6 +10,8 @@ import type { TopicCheck } from './checks/topics.ts'
 export interface BrokerExtension {
   /** Whether voters may be brokers too. A network partition concerns only the other brokers. */
   readonly allowsCombinedNodes: boolean
+  /** Present if the controllers run the balancer. */
+  readonly balancing?: { readonly settings: BalancerSettings } | undefined
   /** Further options for the broker of a new process. */
   brokerOptions(
     host: Host,

@@ -134,6 +134,8 @@ export type Rule =
   | 'no record is duplicated'
   | 'a fetch session agrees with its client'
   | 'records keep their order'
+  | 'the balancer keeps the replication factor'
+  | 'the balancer removes its throttles'
   | 'only committed transactions are read'
   | 'no committed transaction is lost'
   | 'a transaction is never torn'

@@ -4,6 +4,7 @@ import { doubtedReplicas } from '@quorate/controller/internal'
 import type { Store } from '@quorate/store'
 import type { BrokerExtension } from '../brokers/shared.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
+import { type Balancing, drawBalancing } from './balancing.ts'
 import { BrokerDisks } from './broker-disks.ts'
 import { checkElection, hasOnlyCopies, isStuckMove } from './move-checks.ts'
 import { MoveOperator } from './move-operator.ts'
@@ -15,6 +16,7 @@ import { Weather } from './weather.ts'
 export class RecordPlane implements BrokerExtension {
   readonly allowsCombinedNodes: boolean
   readonly disks: BrokerDisks
+  readonly balancing: Balancing | undefined
   readonly #options: ApplicationOptions
   readonly #weather: Weather
   readonly #operator: MoveOperator | undefined
@@ -29,6 +31,7 @@ export class RecordPlane implements BrokerExtension {
     this.#weather = new Weather(options, faults)
     this.disks = new BrokerDisks(options, this.#weather, (image) => this.#noteElections(image))
     this.#sessions = new SessionWorkload(options, this.disks)
+    this.balancing = faults.hasFaults ? drawBalancing(options, this.disks) : undefined
     this.#operator = faults.hasFaults ? new MoveOperator(options, this.disks) : undefined
   }
 
@@ -42,6 +45,7 @@ export class RecordPlane implements BrokerExtension {
 
   afterEvent(image: ControllerImage): void {
     const { monitor, random, fetchTimeoutMs } = this.#options
+    this.balancing?.afterEvent(image)
     const isStepDue = monitor.nowMs >= this.#nextStepMs
     if (image !== this.#seen) this.#noteChanges(image)
     else if (!isStepDue) return
@@ -51,6 +55,7 @@ export class RecordPlane implements BrokerExtension {
     const targets = this.disks.running()
     this.#weather.tick(targets.map(({ host }) => host.node.id))
     this.disks.createTopics(image)
+    this.balancing?.step(image, this.#weather.isCalm)
     this.#operator?.step(image, this.#weather.isCalm)
     for (const workload of this.#workloads.values()) workload.step(targets, this.#weather)
     this.#sessions.step(image, [...this.#workloads.values()], this.#weather)
@@ -68,7 +73,7 @@ export class RecordPlane implements BrokerExtension {
     const stuck = [...image.partitions].find((partition) => isStuckMove(image, partition))
     return stuck
       ? `${logName(stuck)} is being reassigned, and has no leader`
-      : this.#sessions.missingDeletion(image)
+      : (this.#sessions.missingDeletion(image) ?? this.balancing?.missing(image))
   }
 
   #workloadOf(image: ControllerImage, partition: Partition): PartitionWorkload {

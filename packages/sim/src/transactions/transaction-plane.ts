@@ -5,6 +5,7 @@ import type { Store } from '@quorate/store'
 import { brokers, type ClusterOfBrokers } from '../brokers/brokers.ts'
 import type { BrokerExtension } from '../brokers/shared.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
+import { type Balancing, drawBalancing } from '../records/balancing.ts'
 import { BrokerDisks } from '../records/broker-disks.ts'
 import { KafkaBroker, type KafkaSettings } from '../records/kafka-broker.ts'
 import { Weather } from '../records/weather.ts'
@@ -21,6 +22,7 @@ export function transactions(options: ApplicationOptions): ClusterOfBrokers {
 
 class TransactionPlane implements BrokerExtension {
   readonly allowsCombinedNodes = true
+  readonly balancing: Balancing | undefined
   readonly #options: ApplicationOptions
   readonly #disks: BrokerDisks
   readonly #clients: Clients
@@ -35,6 +37,7 @@ class TransactionPlane implements BrokerExtension {
     this.#options = options
     this.#clients = clients
     this.#disks = new BrokerDisks(options, weather, (image) => this.#noteElections(image))
+    this.balancing = drawBalancing(options, this.#disks)
     this.#settings = {
       offsetsTopicPartitions: 1,
       offsetsTopicReplicationFactor: 3,
@@ -62,11 +65,13 @@ class TransactionPlane implements BrokerExtension {
     const { monitor, random, fetchTimeoutMs } = this.#options
     const clients = this.#clients
     clients.afterEvent()
+    this.balancing?.afterEvent(image)
     if (monitor.nowMs < this.#nextStepMs) return
     this.#nextStepMs = monitor.nowMs + (random() * fetchTimeoutMs) / 2
     this.#noteElections(image)
     clients.brokers = KafkaBroker.ofAll(this.#disks.running(), clients.brokers, this.#settings, random)
     clients.weather.tick(clients.brokers.map(({ host }) => host.node.id))
+    this.balancing?.step(image, clients.weather.isCalm)
     this.#disks.createTopics(image, { 'delete.retention.ms': String(Math.ceil(2 * fetchTimeoutMs)) })
   }
 
@@ -89,7 +94,7 @@ class TransactionPlane implements BrokerExtension {
     }
     if (!this.#isSettled) this.#options.monitor.reach.stableOffsetsSettled += 1
     this.#isSettled = true
-    return undefined
+    return this.balancing?.missing(image)
   }
 
   /** @param transactionalId - without one, each session takes that of another producer, and fences it */

@@ -69,6 +69,7 @@ const kafkaLists = {
 /** The property behind each key of a config, for messages. */
 const origins: Readonly<Record<string, string>> = {
   ...nodeNumbers,
+  ...balancerNumbers,
   ...kafkaNumbers,
   groupProtocols: kafkaLists.groupProtocols.key,
   nodeId: 'node.id',

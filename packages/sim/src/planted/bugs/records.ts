@@ -130,6 +130,22 @@ export const recordBugs: readonly PlantedBug[] = [
     }),
     package: 'controller',
   },
+  {
+    ...bug('the balancer lowers a replication factor', {
+      file: 'operations/balancer/driver/dispatch.ts',
+      find: 'startMove(tx, partition, next,',
+      replace: 'startMove(tx, partition, next.filter((id) => id === receiver || partition.isr.includes(id)),',
+    }),
+    package: 'controller',
+  },
+  {
+    ...bug('the balancer forgets its throttles', {
+      file: 'operations/partitions/own-moves.ts',
+      find: 'unthrottle(tx, move)',
+      replace: '',
+    }),
+    package: 'controller',
+  },
   bug('compacts away the last record of a key', {
     file: 'cleanup/compaction.ts',
     find: 'offset < (this.#latest',

@@ -13,6 +13,8 @@ import {
   ownMoves,
   pause,
 } from '../../../state/balancer-rows.ts'
+import { isActive } from '../../../state/activity.ts'
+import { comparisonLevel } from '../../../state/comparison.ts'
 import type { Partition } from '../../../state/partition.ts'
 import { hasTarget } from '../../../state/reassigning.ts'
 import { endMove } from '../../partitions/own-moves.ts'
@@ -111,19 +113,17 @@ export class Balancer {
     const roles = (yield* this.#planIfDue(known, running.length > 0)) ? this.#roles() : known
     const limits = new CopyLimits(this.#options.maxCopiesPerBroker, this.#watch.catchingUp)
     const { receivers, stall } = this.#running.review(this.#tx, running, roles, limits, this.#up)
-    const isStuck = (id: number): boolean =>
-      !limits.canReceive(id) && !receivers.has(id) && !this.#watch.advanced.has(id)
-    const stuck = new Set(
-      roles
-        .filter(({ role, brokerId }) => (role === 'target' || role === 'busy') && isStuck(brokerId))
-        .map(({ brokerId }) => brokerId),
-    )
     const dispatch = new Dispatch(this.#options, roles, limits, receivers.size > 0)
     for (const move of this.#queue)
       if (this.#budget.spend(dispatch.offer(this.#tx, move) ? writeUnits : 3 * readUnits)) yield
     this.#queue = dispatch.waiting
     this.#hasStarted = dispatch.hasStarted
-    this.#busy.update(dispatch.awaited, (id) => stuck.has(id), this.#up)
+    const isStuck = (id: number): boolean =>
+      (this.#watch.catchingUp.get(id) ?? 0) >= this.#options.maxCopiesPerBroker &&
+      !receivers.has(id) &&
+      !this.#watch.advanced.has(id) &&
+      roles.some(({ brokerId, role }) => brokerId === id && (role === 'target' || role === 'busy'))
+    this.#busy.update(dispatch.awaited, isStuck, this.#up)
     return this.#status(roles, stall, dispatch.hasStarted || running.length + this.#queue.length > 0)
   }
 
@@ -162,15 +162,17 @@ export class Balancer {
       obstacle && explain(obstacle, this.#tx.topics.get(obstacle.topicId)?.name ?? obstacle.topicId)
     const stall = this.#absences.stall ?? blocked ?? slowMove ?? this.#busy.stall
     if (stall !== undefined) return { state: 'stalled', message: stall }
-    const state = isMoving ? 'moving' : 'idle'
-    const away = roles.find(({ role, brokerId }) => role === 'away' && !drains.get(this.#tx, brokerId))
-    if (away !== undefined)
-      return { state, message: `waiting for broker ${away.brokerId}, which is fenced or stopping` }
+    return { state: isMoving ? 'moving' : 'idle', message: this.#remark(roles) }
+  }
+
+  #remark(roles: readonly BrokerRole[]): string | null {
+    const away = roles.find(({ role, brokerId }) => role === 'away' && !isActive(this.#tx, brokerId))
+    if (away !== undefined) return `waiting for broker ${away.brokerId}, which is fenced or stopping`
     const [busy] = this.#busy.ids
-    return {
-      state,
-      message: busy === undefined ? null : `waiting for the replicas of broker ${busy} to catch up`,
-    }
+    if (busy !== undefined) return `waiting for the replicas of broker ${busy} to catch up`
+    if (this.#options.throttleBytesPerSecond === undefined || roles.length === 0) return null
+    const isObeyed = Array.from(this.#tx.brokers).some((broker) => comparisonLevel(broker) > 0)
+    return isObeyed ? null : 'throttleBytesPerSecond has no effect, because no broker has `replication`'
   }
 }
 

@@ -14,7 +14,7 @@ import { add } from './partition-watch.ts'
 export class Dispatch {
   /** What is left of the offered moves. */
   readonly waiting: Move[] = []
-  /** The brokers that had no room to receive a copy. */
+  /** The brokers that are to receive a copy. */
   readonly awaited: Set<number> = new Set()
   hasStarted = false
   readonly #options: BalancerOptions
@@ -62,11 +62,9 @@ export class Dispatch {
   #copy(tx: Cluster, move: Move): Outcome {
     const { from, replicas } = move
     const added = replicas.filter((id) => !from.includes(id))
+    for (const id of added) this.awaited.add(id)
     const receiver = added.find((id) => this.#limits.canReceive(id))
-    if (receiver === undefined) {
-      for (const id of added) this.awaited.add(id)
-      return 'waits'
-    }
+    if (receiver === undefined) return 'waits'
     const partition = currentOf(tx, move)
     if (partition === undefined) return 'obsolete'
     const source = this.#sourceFor(move, partition, receiver)

@@ -40,13 +40,17 @@ export class PartitionWatch {
     for (const id of after?.isr ?? []) if (before?.isr.includes(id) === false) this.advanced.add(id)
   }
 
-  #count({ replicas, isr, leader, directories, removingReplicas }: Partition, change: number): void {
+  #count(
+    { replicas, isr, leader, directories, addingReplicas, removingReplicas }: Partition,
+    change: number,
+  ): void {
     if (isr.length === replicas.length && !directories.includes(OfflineDirectory.diskFull)) return
     for (const [index, id] of replicas.entries()) {
       const directory = directories[index]
       if (directory === OfflineDirectory.diskFull) add(this.full, id, change)
       else if (leader === -1 || isr.includes(id) || removingReplicas.includes(id)) continue
-      else if (directory !== OfflineDirectory.suspended) add(this.catchingUp, id, change)
+      else if (directory !== OfflineDirectory.suspended || addingReplicas.includes(id))
+        add(this.catchingUp, id, change)
     }
   }
 }

@@ -1,0 +1,139 @@
+// `BALANCER_SEEDS=1000` runs more seeds.
+import assert from 'node:assert/strict'
+import { type SeededRandom, seededRandom } from '@quorate/base/testing'
+import t from 'tap'
+import { planMoves } from '../../src/index.ts'
+import { BalancedCluster, range, replaceAfterMs, spread } from './cluster.ts'
+
+const seeds = range(Number(process.env['BALANCER_SEEDS'] ?? 25))
+
+function drawCluster(random: SeededRandom, racks: readonly (string | null)[]) {
+  const limit = random.pick([1, 2, 5])
+  const balancer = { replaceAfterMs, maxCopiesPerBroker: limit, throttleBytesPerSecond: 1_000 }
+  const cluster = new BalancedCluster([], { balancer })
+  cluster.maxReceived = limit
+  const factors = random.pick([[1], [2], [3], [3], [1, 2, 3, 4]])
+  let lastId = 0
+  const addBroker = (): number => {
+    cluster.add(++lastId, { rack: random.pick(racks) })
+    return lastId
+  }
+  const addTopic = (): void =>
+    cluster.topic(`topic-${cluster.end}`, 1 + random.upTo(20), random.pick(factors))
+  for (let left = 5 + random.upTo(6); left > 0; left--) addBroker()
+  for (let left = 1 + random.upTo(8); left > 0; left--) addTopic()
+  return { cluster, factors, addBroker, addTopic }
+}
+
+function runHistory(seed: number): void {
+  const random = seededRandom(seed)
+  const racks = random.pick([
+    [null],
+    [null],
+    ['a', 'b'],
+    ['a', 'a', 'a', 'b', 'c'],
+    ['a', 'a', 'b', 'c', 'd'],
+  ])
+  const { cluster, factors, addBroker, addTopic } = drawCluster(random, racks)
+  const registered = (): number[] => Array.from(cluster.image.brokers, ({ brokerId }) => brokerId)
+  const any = (): number => random.pick(registered())
+  const usable = (): number[] => registered().filter((id) => !cluster.status.drainedBrokers.includes(id))
+  const isSpare = (id: number): boolean =>
+    [...cluster.image.partitions].every(
+      ({ replicas, isr }) =>
+        !replicas.includes(id) || isr.some((other) => other !== id && cluster.running.has(other)),
+    )
+  const events: ((id: number) => unknown)[] = [
+    addBroker,
+    addTopic,
+    (id) => cluster.stop(id),
+    (id) => cluster.running.delete(id),
+    (id) => cluster.start(id),
+    (id) => cluster.drain(id),
+    (id) => cluster.drain(id, false),
+    (id) => registered().length > 4 && isSpare(id) && cluster.remove(id),
+    () => cluster.failOver(),
+    () => cluster.tick(replaceAfterMs),
+    () => cluster.run('alterBalancer', { paused: random.chance(0.3) }),
+    () =>
+      cluster.image.topics.size > 1 &&
+      cluster.run('deleteTopics', { topics: [{ name: random.pick([...cluster.image.topics]).name }] }),
+    () => {
+      for (const { topicId, partitionId } of cluster.moving.slice(0, 2))
+        cluster.reassign(cluster.image.topics.get(topicId)!.name, partitionId, null)
+    },
+  ]
+  cluster.catchesUp = () => random.chance(0.4)
+  for (let left = 25; left > 0; left--) {
+    random.pick(events)(any())
+    for (let ticks = random.upTo(4); ticks > 0; ticks--) cluster.tick()
+  }
+  cluster.catchesUp = () => true
+  cluster.run('alterBalancer', { paused: false })
+  for (const id of registered()) cluster.start(id)
+  while (usable().length < 4) addBroker()
+  cluster.settle()
+
+  assert.deepEqual(planMoves(cluster.image), { moves: [], warnings: [] })
+  assert.deepEqual([cluster.status.state, cluster.status.moving, cluster.moving], ['idle', 0, []])
+  assert.deepEqual(
+    [...cluster.image.configs].filter(({ name }) => name.includes('throttled')),
+    [],
+  )
+  const ids = usable()
+  const rackOf = (id: number): string | null => cluster.image.brokers.get(id)!.rack
+  for (const { replicas, isr } of cluster.image.partitions) {
+    assert.ok(
+      factors.includes(isr.length) && replicas.every((id) => ids.includes(id)),
+      'every partition is whole',
+    )
+    assert.equal(new Set(replicas.map(rackOf)).size, Math.min(replicas.length, new Set(ids.map(rackOf)).size))
+  }
+  for (const rack of Map.groupBy(ids, rackOf).values())
+    assert.ok(spread(rack.map((id) => cluster.replicasOn(id))) <= 1, 'replicas are even')
+  if (racks.length === 1 && factors.length === 1)
+    assert.ok(spread(ids.map((id) => cluster.preferredOn(id))) <= 1, 'leaders are even')
+}
+
+function countCopies(seed: number): void {
+  const random = seededRandom(seed)
+  const { cluster, addBroker } = drawCluster(random, [null])
+  cluster.settle()
+  const expectAbout = (least: number): void => {
+    cluster.copies = 0
+    cluster.catchesUp = () => random.chance(0.3)
+    for (let ticks = random.upTo(30); ticks > 0; ticks--) cluster.tick()
+    cluster.catchesUp = () => true
+    cluster.settle()
+    assert.ok(
+      cluster.copies >= least && cluster.copies <= 1.2 * least + 2,
+      `${cluster.copies} copies, where ${least} are the least`,
+    )
+  }
+  const brokers = addBroker()
+  expectAbout(Math.floor([...cluster.image.partitions].flatMap(({ replicas }) => replicas).length / brokers))
+  const drained = random.pick(range(brokers))
+  cluster.drain(drained)
+  expectAbout(cluster.replicasOn(drained))
+}
+
+function failuresOf(run: (seed: number) => void): string[] {
+  return seeds.flatMap((seed) => {
+    try {
+      run(seed)
+      return []
+    } catch (error) {
+      return [`seed ${seed}: ${(error as Error).message}`]
+    }
+  })
+}
+
+t.setTimeout(60_000 + 1_000 * seeds.length)
+
+t.test('every history comes to rest, whole and even, and a second plan is empty', async (t) => {
+  t.strictSame(failuresOf(runHistory), [])
+})
+
+t.test('adding or draining a broker takes at most 1.2 times the least copies, plus two', async (t) => {
+  t.strictSame(failuresOf(countCopies), [])
+})

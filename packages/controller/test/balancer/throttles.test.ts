@@ -1,0 +1,93 @@
+import { readFileSync } from 'node:fs'
+import t from 'tap'
+import { ConfigOperation, ConfigResource, toKRaft } from '../../src/index.ts'
+import { BalancedCluster, range } from './cluster.ts'
+
+const balancer = { throttleBytesPerSecond: 500 }
+
+function throttles({ image }: BalancedCluster): string[] {
+  return [...image.configs]
+    .filter(({ resourceType }) => resourceType <= ConfigResource.broker)
+    .map(({ resourceName, name, value }) => `${resourceName} ${name.split('.')[0]} ${value}`)
+}
+
+function set(cluster: BalancedCluster, resource: string | number, side: string, value: string): void {
+  const isTopic = typeof resource === 'string'
+  const name = `${side}.replication.throttled.${isTopic ? 'replicas' : 'rate'}`
+  const resourceType = isTopic ? ConfigResource.topic : ConfigResource.broker
+  const configs = [{ name, configOperation: ConfigOperation.set, value }]
+  cluster.run('incrementalAlterConfigs', {
+    resources: [{ resourceType, resourceName: String(resource), configs }],
+  })
+}
+
+function draining(cluster = new BalancedCluster(range(3), { balancer })): BalancedCluster {
+  cluster.create('a', [[1, 2]])
+  cluster.drain(2)
+  return cluster
+}
+
+t.test('the balancer removes only its own throttles, also after a failover', async (t) => {
+  const cluster = draining()
+  set(cluster, 'a', 'leader', '0:1')
+  set(cluster, 1, 'leader', '9')
+  cluster.tick()
+  t.strictSame(throttles(cluster), [
+    'a follower 0:3',
+    'a leader 0:1,0:2',
+    '1 leader 9',
+    '2 leader 500',
+    '3 follower 500',
+  ])
+  set(cluster, 2, 'leader', '500')
+  cluster.failOver()
+  cluster.settle()
+  t.strictSame(throttles(cluster), ['a leader 0:1', '1 leader 9', '2 leader 500'])
+})
+
+t.test('a deleted topic leaves no throttle', async (t) => {
+  const cluster = draining()
+  cluster.tick()
+  cluster.run('deleteTopics', { topics: [{ name: 'a' }] })
+  cluster.tick()
+  t.strictSame([throttles(cluster), cluster.status.moving], [[], 0])
+})
+
+t.test('a throttle that the brokers do not obey is not set, and the status says so', async (t) => {
+  const cluster = draining(new BalancedCluster(range(3), { balancer }, false))
+  cluster.tick()
+  t.strictSame(throttles(cluster), [])
+  t.match(cluster.status, { state: 'moving', message: 'throttleBytesPerSecond has no effect' })
+})
+
+t.test(
+  'a controller without the balancer reads the rows of format 1, and removes their throttles',
+  async (t) => {
+    const fixture = new URL('../fixtures/balancer-rows-1.json', import.meta.url)
+    const writer = draining()
+    writer.tick()
+    writer.run('alterBalancer', { paused: true, topics: [{ name: 'b', exempt: true }] })
+    const written = [...writer.image.configs]
+    const rows = JSON.parse(readFileSync(fixture, 'utf8')) as typeof written
+    t.same(written, rows)
+
+    const cluster = new BalancedCluster(range(3), { balancer: false })
+    cluster.create('a', [[1, 3]])
+    const records = rows.map((row) => ({ type: 'configs', set: row }) as const)
+    cluster.state = cluster.engine.fold(cluster.state, cluster.engine.encodeRecords(records), { now: 0 })
+    t.match(cluster.status, {
+      state: 'off',
+      paused: true,
+      moving: 1,
+      drainedBrokers: [2],
+      exemptTopics: ['b'],
+    })
+    t.equal(
+      records.filter((record) => toKRaft(record)).length,
+      throttles(cluster).length,
+      'Kafka gets only the throttles',
+    )
+    cluster.run('balanceLeaders')
+    t.strictSame([throttles(cluster), cluster.status.moving], [[], 0])
+  },
+)
