@@ -15,7 +15,7 @@ export interface Server {
   start(file: string): readonly string[]
 }
 
-const clusterId = 'cXVvcmF0ZS1rYWZrYS0wMQ'
+export const clusterId = 'cXVvcmF0ZS1rYWZrYS0wMQ'
 const separateControllerId = 100
 
 /** Quorate, from its sources by default. */

@@ -6,7 +6,7 @@ import { openStore } from '@quorate/store'
 import { eventually, outputOf, terminate, until } from '@quorate/testkit'
 import { Partitioners } from 'kafkajs'
 import t from 'tap'
-import { clientOf, ProcessCluster, quorate } from '../../kafka/cluster.ts'
+import { clientOf, clusterId, ProcessCluster, quorate } from '../../kafka/cluster.ts'
 
 const rounds = Number(process.env['ROUNDS'] ?? 1)
 const timeout = 400_000
@@ -39,7 +39,7 @@ for (let round = 1; round <= rounds; round++)
       cluster.start([1, 2, 3])
       await cluster.settled([1, 2, 3])
       const peers = Object.fromEntries(cluster.controllers.map((address, index) => [index + 1, address]))
-      await using store = await openStore(controller, { peers, logger: silentLogger })
+      await using store = await openStore(controller, { peers, clusterId, logger: silentLogger })
       const configs = [{ name: 'min.insync.replicas', value: '2' }]
       await store.execute.createTopics({
         topics: [{ name: topic, numPartitions: partitions, replicationFactor: 3, configs }],

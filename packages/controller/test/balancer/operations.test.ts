@@ -57,7 +57,12 @@ t.test("the config operations cannot change the balancer's rows", async (t) => {
 
 t.test('a stop is checked against the replicas that serve', async (t) => {
   const cluster = new BalancedCluster(range(3), { balancer: false })
-  cluster.create('a', [[1, 2, 3], [2, 1], [1], [2, 3]], [{ name: 'min.insync.replicas', value: '2' }])
+  cluster.create(
+    'a',
+    range(4).map(() => [1, 2, 3]),
+    [{ name: 'min.insync.replicas', value: '2' }],
+  )
+  for (const [index, replicas] of [[2, 1], [1], [2, 3]].entries()) cluster.reassign('a', index + 1, replicas)
   const effects = (brokerId: number): string[] =>
     (
       cluster.run('describeBrokerStop', { brokerId }) as {

@@ -1,7 +1,7 @@
 import { add } from './partition-watch.ts'
 
-/** The balancer reads all its moves in each run. */
-const maxRunning = 2_000
+/** The balancer reads all its moves in each run, and a topic's list of throttled replicas must fit a string of Kafka's protocol. */
+const maxRunning = 500
 
 /**
  * The copies that each broker may still begin in one run: it sends `limit`, and receives as many.
