@@ -10,8 +10,8 @@ export const silences = table(
   103,
   {
     brokerId: z.int(),
-    /** Counted while there was a leader. At most a session and an eighth, or about the delay of the balancer. */ silentMs:
-      z.int(),
+    /** Counted while there was a leader. At most a session and an eighth, or about the delay of the balancer. */
+    silentMs: z.int(),
   },
   { key: 'brokerId' },
 )

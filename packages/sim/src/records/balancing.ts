@@ -7,7 +7,7 @@ import type { BrokerDisks } from './broker-disks.ts'
 
 /** Turns the balancer on for a third of the seeds. It has its own random stream, so the other seeds run as they do without it. */
 export function drawBalancing(options: ApplicationOptions, disks: BrokerDisks): Balancing | undefined {
-  const random = seededRandom(options.seed + 0xba1a)
+  const random = seededRandom(options.seed + 0xbb1b)
   return random.chance(1 / 3) ? new Balancing(options, disks, random) : undefined
 }
 

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { drainedBrokers, drains, exemptions, lastStatus, ownMoves, pause } from '../../state/balancer-rows.ts'
 import { cluster } from '../../state/cluster.ts'
 import { topicNameFault } from '../../topic-name.ts'
+import type { Settings } from '../settings.ts'
 
 /** The balancer reads all exemptions in each run. */
 const maxExemptions = 1_000
@@ -56,12 +57,12 @@ export const alterBalancer = command(
  * Returns the balancer's `state` as of its last run, with the drains and exemptions. `message` has the cause of a stall, or what
  * the balancer waits for. The state is `off` on a node without the balancer, so call it with `execute`.
  */
-export const describeBalancer = (isOn: boolean) =>
+export const describeBalancer = ({ balancer }: Settings) =>
   command(cluster, {}, (tx) => {
     const paused = pause.get(tx) === true
     const logged = lastStatus.get(tx)
-    const status = isOn && !paused && logged?.state !== 'paused' ? logged : undefined
-    const state: 'off' | 'idle' | 'moving' | 'paused' | 'stalled' = isOn
+    const status = balancer && !paused && logged?.state !== 'paused' ? logged : undefined
+    const state: 'off' | 'idle' | 'moving' | 'paused' | 'stalled' = balancer
       ? (status?.state ?? (paused ? 'paused' : 'idle'))
       : 'off'
     return {

@@ -1,17 +1,15 @@
 import type { Settings } from '../settings.ts'
 import { alterBalancer, alterBrokerDrain, describeBalancer } from './controls.ts'
-import { balancerOptions } from './driver/options.ts'
 import { planReassignments } from './plan-moves.ts'
 import { runBalancer } from './run-balancer.ts'
 
 /** Every controller has these commands, with or without the balancer. No other part uses one, so an application may reuse their names. */
 export function balancerParts(settings: Settings) {
-  const options = balancerOptions(settings)
   return {
     alterBrokerDrain,
     alterBalancer,
-    describeBalancer: describeBalancer(options !== undefined),
+    describeBalancer: describeBalancer(settings),
     planReassignments,
-    runBalancer: runBalancer(options),
+    runBalancer: runBalancer(settings),
   }
 }

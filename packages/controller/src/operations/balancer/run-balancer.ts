@@ -3,13 +3,15 @@ import { cluster } from '../../state/cluster.ts'
 import { heartbeats } from '../../state/heartbeats.ts'
 import { looking } from '../../state/looking.ts'
 import { withHealth } from '../../state/with-health.ts'
+import type { Settings } from '../settings.ts'
 import { Balancer } from './driver/balancer.ts'
-import type { BalancerOptions } from './driver/options.ts'
+import { balancerOptions } from './driver/options.ts'
 import { balancerHealth } from './health.ts'
 import { perTerm } from './per-term.ts'
 
 /** Starts the balancer's next moves. The active controller runs it periodically. Without the `balancer` setting, it does nothing. */
-export const runBalancer = (options: BalancerOptions | undefined) => {
+export const runBalancer = (settings: Settings) => {
+  const options = balancerOptions(settings)
   const balancerOf = perTerm(() => options && new Balancer(options))
   const run = command(
     { ...cluster, heartbeats, looking },
