@@ -38,10 +38,9 @@ export const benchmark: Benchmark = async function* ({ partitions }) {
   await execute.alterBalancer({ paused: true })
   const running = [...(await beginCluster(store, brokers))]
   let beats: Promise<unknown> = Promise.resolve()
-  const beating = setInterval(
-    () => (beats = Promise.all(running.map((broker) => execute.heartbeat(broker)))),
-    2_000,
-  )
+  const beating = setInterval(() => {
+    beats = Promise.all(running.map((broker) => execute.heartbeat(broker)))
+  }, 2_000)
   stack.defer(async () => {
     clearInterval(beating)
     await beats

@@ -101,14 +101,16 @@ export class Balancing {
 
 /** The operator throttles with `*`, so every other entry is the balancer's. */
 function checkThrottles(image: ControllerImage): void {
-  const moving = ownMoves
-    .values(image)
-    .map(({ topicId, partitionId }) => `${image.topics.get(topicId)?.name}-${partitionId}`)
+  const moving = new Set(
+    ownMoves
+      .values(image)
+      .map(({ topicId, partitionId }) => `${image.topics.get(topicId)?.name}-${partitionId}`),
+  )
   for (const { resourceName, name, value } of image.configs.prefix([ConfigResource.topic])) {
     if (!name.endsWith('.throttled.replicas') || value === '*') continue
     for (const entry of value.split(','))
       check(
-        moving.includes(`${resourceName}-${entry.split(':')[0]}`),
+        moving.has(`${resourceName}-${entry.split(':')[0]}`),
         'the balancer removes its throttles',
         () => `${name} of ${resourceName} still has ${entry}`,
       )
