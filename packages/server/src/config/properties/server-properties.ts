@@ -25,6 +25,12 @@ const nodeNumbers = {
   initialRegistrationTimeoutMs: 'initial.broker.registration.timeout.ms',
 }
 
+const balancerNumbers = {
+  replaceAfterMs: 'quorate.balancer.replace.after.ms',
+  maxCopiesPerBroker: 'quorate.balancer.max.copies.per.broker',
+  throttleBytesPerSecond: 'quorate.balancer.throttle.bytes.per.second',
+}
+
 const kafkaNumbers = {
   offsetsTopicPartitions: 'offsets.topic.num.partitions',
   offsetsTopicReplicationFactor: 'offsets.topic.replication.factor',
@@ -63,6 +69,7 @@ const kafkaLists = {
 /** The property behind each key of a config, for messages. */
 const origins: Readonly<Record<string, string>> = {
   ...nodeNumbers,
+  ...balancerNumbers,
   ...kafkaNumbers,
   groupProtocols: kafkaLists.groupProtocols.key,
   nodeId: 'node.id',
@@ -135,6 +142,7 @@ function translate(file: Properties): ServerProperties {
     ...controllers,
     ...(waitForPeers !== undefined && { waitForPeers }),
     ...(pipelinesFetches !== undefined && { pipelinesFetches }),
+    ...(file.boolean('quorate.balancer.enable') === true && { balancer: numbers(file, balancerNumbers) }),
     tls: nodeTls(file, listeners),
     rack: file.text('broker.rack'),
     ...authorizerOf(file, listeners),
