@@ -20,6 +20,11 @@ export class BufferedBytes {
     this.#maxBytes = maxBytes
   }
 
+  /** Whether each connection should keep its queue short, so that the limit is not reached. */
+  get isScarce(): boolean {
+    return this.#bytes > this.#maxBytes / 8
+  }
+
   add(connection: BufferingConnection): void {
     this.#connections.add(connection)
   }

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net'
+import { type ResponseGate, responseGate } from '@quorate/base/internal'
 import { FrameKind, frameByteLength, TransportError } from '@quorate/transport'
 import type { Address, FrameLink, OutgoingFrame, PeerIdentity } from '@quorate/transport'
 import { disconnected } from './errors.ts'
@@ -41,6 +42,9 @@ export class Channel implements FrameLink {
   readonly gone: Promise<void>
   /** Set once the peer has presented a valid certificate. */
   identity: PeerIdentity | undefined
+  /** See `ResponseGate.allowBacklog`. */
+  allowsBacklog = false;
+  [responseGate]: ResponseGate | undefined
   readonly #socket: Socket
   readonly #options: ResolvedTcpOptions
   readonly #events: ChannelEvents
@@ -160,7 +164,7 @@ export class Channel implements FrameLink {
       )
     }
     const queuedBytes = this.#writer.queuedBytes
-    if (queuedBytes > 0 && queuedBytes + bytes > maxWriteQueueBytes) {
+    if (queuedBytes > 0 && queuedBytes + bytes > maxWriteQueueBytes && !this.allowsBacklog) {
       throw new TransportError(
         'TRANSPORT_OVERLOADED',
         `the send queue to ${this.remoteAddress} is full (${queuedBytes} bytes); retry later`,

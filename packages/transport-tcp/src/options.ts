@@ -75,8 +75,8 @@ export interface TcpOptions {
   readonly maxPendingRequests?: number
   /**
    * Bytes that may wait to be sent on one connection; at least `maxFrameBytes`. Beyond it a client gets TRANSPORT_OVERLOADED,
-   * and a server closes the connection. A server stops reading while its requests in progress and queued responses reach half
-   * of it. @default 67_108_864
+   * and a server closes the connection. `serveRpc` instead queues large results up to `maxBufferedBytes`. A server stops reading
+   * while its requests in progress and queued responses reach half of it. @default 67_108_864
    */
   readonly maxWriteQueueBytes?: number
   /**

@@ -115,12 +115,13 @@ export function builtInRequests(
   const page = (
     request: CommandRequest,
     asker: Asker | undefined,
-    { pageBytes }: ResponseRoom,
+    { pageBytes, path }: ResponseRoom,
     signal?: AbortSignal,
     pace?: ReadPace,
   ): Promise<Reply> =>
     history
-      .serve(request.input, signal, pace, pageBytes)
+      // A session limits its own pages, which outlive the request that has added them.
+      .serve(request.input, signal, pace, pageBytes, pace ? undefined : path)
       .then((reply) => pageRefusal(request, asker) ?? reply)
   const session: BuiltInRead['serve'] = (request, asker, room) => {
     const serve: ServePage = (input, signal, pace) => {
@@ -152,11 +153,12 @@ export function builtInRequests(
         )
       return all
     },
-    serve: (request, asker, { pageBytes }) =>
+    serve: (request, asker, { pageBytes, path }) =>
       changes.serve({
         input: request.input,
         principal: (request.onBehalfOf ?? asker)?.principal,
         pageBytes,
+        path,
         refusal: () => guard?.refusal(request, asker, ofChanges),
       }),
   }

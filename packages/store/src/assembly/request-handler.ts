@@ -1,6 +1,7 @@
 import { limitRepeats } from '@quorate/base'
 import { askedBy, type Asker } from '../protocol/asker.ts'
 import {
+  type Bundle,
   type CommandRequest,
   isDenial,
   notLeader,
@@ -20,6 +21,7 @@ import { readLocally, type ReadPorts } from '../node/rpc/local-read.ts'
 import { DefaultCheck } from '../node/schema/default-check.ts'
 import type { MigrationRunner } from '../node/schema/migration-runner.ts'
 import type { ResponseRoom } from '../protocol/frame-limit.ts'
+import type { BundledReply } from '../protocol/messages/command-messages.ts'
 
 /** Dependencies of a {@link RequestHandler}. */
 export interface RequestHandlerOptions extends BuiltInParts {
@@ -54,6 +56,18 @@ export class RequestHandler {
 
   /** Handles a read of the state or of the events, on any node. @throws NODE_NOT_READY while the node loads the store */
   read(request: CommandRequest, asker: Asker | undefined, room: ResponseRoom): Reply | Promise<Reply> {
+    const { path } = room
+    // A built-in read may wait for news or carry an acknowledgement, so it asks for room only before it reads a page.
+    if (path === undefined || path.gate.isOpen || this.#builtIn.has(request.command))
+      return this.#read(request, asker, room)
+    return path.gate.wait(() => this.#read(request, asker, room), path.context.signal)
+  }
+
+  /** See `BundleOptions`. */
+  readonly onSent = (requests: readonly CommandRequest[], replies: readonly BundledReply[]): void =>
+    this.#options.term()?.executor.results.sent(requests, replies)
+
+  #read(request: CommandRequest, asker: Asker | undefined, room: ResponseRoom): Reply | Promise<Reply> {
     const { engine, loading, state } = this.#options
     const builtIn = this.#builtIn.get(request.command)
     const onceLoaded = (): Promise<Reply> => loading.pass().then(() => this.read(request, asker, room))
@@ -71,6 +85,7 @@ export class RequestHandler {
     if (builtIn?.runsOn === 'any') return refusal ?? builtIn.serve(request, asker, room)
     const full = refusal ?? readLocally(engine, state(), askedBy(request, asker), this.#readPorts)
     const reply = this.#guard?.redacted(full, request, asker) ?? full
+    if (reply.kind === 'answered') room.path?.gate.count(reply.answer.length)
     return reply.kind === 'failed' ? { ...reply, offset: state().offset } : reply
   }
 
@@ -78,16 +93,21 @@ export class RequestHandler {
    * Handles a command that was addressed to this node as the leader. A caller takes any failure other than a denial for the outcome of its
    * earlier attempts too (see `settles`), so none may be sent without a look for those.
    */
-  answer(given: CommandRequest, asker: Asker | undefined, recipient: Recipient): void {
+  answer(given: CommandRequest, asker: Asker | undefined, recipient: Recipient, bundle?: Bundle): void {
     const guard = this.#guard
-    if (guard === undefined) return this.#answer(given, asker, recipient)
-    this.#answer(given, asker, {
-      resolve: (reply) => recipient.resolve(guard.redacted(reply, given, asker)),
-      reject: (error) => recipient.reject(error),
-    })
+    if (guard === undefined) return this.#answer(given, asker, recipient, bundle)
+    this.#answer(
+      given,
+      asker,
+      {
+        resolve: (reply) => recipient.resolve(guard.redacted(reply, given, asker)),
+        reject: (error) => recipient.reject(error),
+      },
+      bundle,
+    )
   }
 
-  #answer(given: CommandRequest, asker: Asker | undefined, recipient: Recipient): void {
+  #answer(given: CommandRequest, asker: Asker | undefined, recipient: Recipient, bundle?: Bundle): void {
     const { engine, replica, history, migrations, meter, loading } = this.#options
     // A loading node never leads, and its state may still lack the caller's rights.
     if (!loading.isOpen) return recipient.resolve({ kind: 'not-leader' })
@@ -106,7 +126,8 @@ export class RequestHandler {
     if (known.kind === 'acknowledged') return recipient.resolve({ kind: 'not-leader' })
     if (builtIn?.serve !== undefined) return passOn(builtIn.serve(request), recipient)
     let resumed: Promise<Reply> | undefined
-    const resume = (): Promise<Reply> => (resumed = replyOf((later) => this.#answer(given, asker, later)))
+    const resume = (): Promise<Reply> =>
+      (resumed = replyOf((later) => this.#answer(given, asker, later, bundle)))
     const held =
       history.hold(request, resume) ??
       this.#defaults.hold(request.command, resume) ??
@@ -119,7 +140,7 @@ export class RequestHandler {
     const asked = askedBy(request, asker)
     const screened = builtIn?.screen?.(asked)
     if (screened !== undefined) return passOn(this.#forAllAttempts(request, screened), recipient)
-    term.executor.answer(asked, meter?.executes(recipient) ?? recipient)
+    term.executor.answer(asked, meter?.executes(recipient) ?? recipient, bundle)
   }
 
   /** Another attempt may be pending, may have committed while this one waited, or may still arrive. */

@@ -48,6 +48,7 @@ import { withStandingTags } from './events/standing-tags.ts'
 import { bounds, type Trouble, troubleOf } from '../problems/problem.ts'
 import { payloadBytes } from '../protocol/frame-limit.ts'
 import { encodeFitting, lastPageBytes } from './events/fit-page.ts'
+import type { ReturnPath } from '../protocol/return-path.ts'
 
 /** Dependencies of an {@link EventHistory}. */
 export interface EventHistoryOptions extends Pick<
@@ -338,11 +339,19 @@ export class EventHistory {
   }
 
   /** Responds to another process's request for a page. @param pace - that of its session, if it has one */
-  async serve(input: Uint8Array, signal?: AbortSignal, pace?: ReadPace, maxBytes = Infinity): Promise<Reply> {
+  async serve(
+    input: Uint8Array,
+    signal?: AbortSignal,
+    pace?: ReadPace,
+    maxBytes = Infinity,
+    path?: ReturnPath,
+  ): Promise<Reply> {
     const request = { ...decodePageRequest(input), isOfSubscription: pace !== undefined, maxBytes }
     request.maxBytes = lastPageBytes(request, maxBytes)
     // A process of an earlier release counts as having the tags of this one.
-    const page = request.claim ? this.#pages.page(request, signal, pace) : this.reader.page(request, signal)
+    const page = request.claim
+      ? this.#pages.page(request, signal, pace, path)
+      : this.reader.page(request, signal)
     const answer = await page.then(
       (found) => encodeFitting(this.#forOtherProcess(found, request), request, maxBytes),
       (error: unknown) => {

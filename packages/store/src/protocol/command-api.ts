@@ -71,9 +71,13 @@ export interface TaggedResponse {
 
 const tagBytes = 4
 
+/** A larger response is passed to the transport without a copy. Each is encoded for one request, and never changes. */
+const maxCopiedBytes = 16_384
+
 const untagged: BodyCodec<TaggedResponse> = {
   byteLength: ({ message }) => message.byteLength,
   write: ({ message }, into, at) => into.set(message, at),
+  pieces: ({ message }) => (message.length > maxCopiedBytes ? [message] : undefined),
   read: (message) => ({ message, votersTag: 0 }),
 }
 
@@ -82,6 +86,10 @@ const tagged: BodyCodec<TaggedResponse> = {
   write({ message, votersTag }, into, at) {
     for (let index = 0; index < tagBytes; index += 1) into[at + index] = votersTag >>> (24 - 8 * index)
     into.set(message, at + tagBytes)
+  },
+  pieces({ message, votersTag }) {
+    if (message.length <= maxCopiedBytes) return undefined
+    return [Uint8Array.of(votersTag >>> 24, votersTag >>> 16, votersTag >>> 8, votersTag), message]
   },
   read(bytes) {
     if (bytes.byteLength < tagBytes) throw new RangeError('the tag of the voters is truncated')

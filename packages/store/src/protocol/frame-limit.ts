@@ -1,6 +1,7 @@
 import { errorCode } from '@quorate/base'
 import { maxPayloadBytes } from '@quorate/base/internal'
 import { StoreError } from '../errors.ts'
+import type { ReturnPath } from './return-path.ts'
 
 /** The lowest frame limit to which a store fits its messages. */
 export const minFrameBytes = 262_144
@@ -67,4 +68,6 @@ export interface ResponseRoom {
   readonly maxBytes: number
   /** What the link carries in time; at most `maxBytes`. */
   readonly pageBytes: number
+  /** Tells when there is room. */
+  readonly path?: ReturnPath | undefined
 }

@@ -113,6 +113,20 @@ export interface Recipient {
   resolve(reply: Reply): void
   /** No response has arrived. See `wasNotExecuted`. */
   reject(error: unknown): void
+  /**
+   * The leader has the request, and no reply yet.
+   *
+   * @returns the caller's current acknowledgement; undefined if a later attempt asks for the reply, so that this one may end without any
+   */
+  renew?(): number | undefined
+}
+
+/** The message in which a command has come from another process. */
+export interface Bundle {
+  /** It has had its response, and ignores further replies. */
+  readonly isOver: boolean
+  /** One of its commands waits until the caller has collected earlier results. */
+  deferred(): void
 }
 
 /** The reply that `send` passes to its recipient. */

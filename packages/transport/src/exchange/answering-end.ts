@@ -1,5 +1,6 @@
+import { responseGate, responseGateOf } from '@quorate/base/internal'
 import { TransportError } from '../errors.ts'
-import type { RequestHandler } from '../transport.ts'
+import type { Peer, RequestHandler } from '../transport.ts'
 import type { AcceptedConnection } from './accepted-connections.ts'
 import { FrameKind } from './frame-kind.ts'
 import type { FrameLink, FrameReceiver } from './frame-link.ts'
@@ -17,13 +18,15 @@ export class AnsweringEnd implements FrameReceiver, AcceptedConnection {
   constructor(link: FrameLink, handler: RequestHandler, onSettled?: () => void) {
     this.#link = link
     const { remoteAddress, identity } = link
+    const peer: Peer = {
+      remoteAddress,
+      ...(identity && { identity }),
+      trust: () => link.trust(),
+      disconnect: (reason) => link.fail(reason),
+    }
+    Object.defineProperty(peer, responseGate, { value: responseGateOf(link) })
     this.#incoming = new IncomingRequests({
-      peer: {
-        remoteAddress,
-        ...(identity && { identity }),
-        trust: () => link.trust(),
-        disconnect: (reason) => link.fail(reason),
-      },
+      peer,
       handler,
       respond: (id, frame) =>
         isFrame(frame) ? link.send(FrameKind.response, id, frame) : link.send(FrameKind.cancel, id, NOTHING),

@@ -1,4 +1,6 @@
 import type { Logger } from '@quorate/base'
+import { largeResultBytes, responseGateOf } from '@quorate/base/internal'
+import { frameByteLength } from '../exchange/outgoing-frame.ts'
 import type { OutgoingFrame, Peer, RequestContext } from '../transport.ts'
 import { AccessControl, type AccessOptions } from './access-control.ts'
 import { rangeOf } from './api-versions.ts'
@@ -49,7 +51,10 @@ export class Dispatcher {
 
   /** Rejects only with an error that the format cannot encode. The transport then closes the connection. */
   answer(frame: Uint8Array, context: RequestContext): Promise<OutgoingFrame> {
-    if (this.#inFlight >= this.#maxInFlightRequests) return this.#refuseOverloaded()
+    const excess = this.#inFlight - this.#maxInFlightRequests
+    // Requests that wait for room have their own limit. Clients that do not read would otherwise use up this one.
+    if (excess >= 0 && excess >= (responseGateOf(context.peer)?.waitingAtListener ?? 0))
+      return this.#refuseOverloaded()
     return this.#format.isOrdered === true
       ? this.#handleInOrder(frame, context)
       : this.#handle(frame, context)
@@ -96,7 +101,11 @@ export class Dispatcher {
       )
       this.#access.authorize(api, asked, context.peer, principal)
       const answer = await handler(asked, new Call(context, version, principal, release))
-      return this.#format.writeAnswer(answer, header, response)
+      // At once, because the handler may reuse its result.
+      const encoded = this.#format.writeAnswer(answer, header, response)
+      const gate = responseGateOf(context.peer)
+      if (gate !== undefined && frameByteLength(encoded) >= largeResultBytes) gate.allowBacklog()
+      return encoded
     } catch (error) {
       const refused = this.#refuse(error, header, context)
       if (refused === undefined) throw error

@@ -147,6 +147,7 @@ export class LeaderRoute {
         this.#lose(addressed, request.term)
         recipient.reject(error)
       },
+      renew: () => recipient.renew?.(),
     })
   }
 

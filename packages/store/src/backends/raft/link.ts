@@ -17,7 +17,7 @@ import {
   type Transport,
 } from '@quorate/transport'
 import { type QuorumHooks, quorumHooks } from '@quorate/base/internal'
-import type { Asker } from '../../protocol/asker.ts'
+import { type MessageHandler, returnPathOf } from '../../protocol/return-path.ts'
 import { requiredPermissions } from '../../protocol/messages/required-permissions.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import type { CommandLink } from './raft-options.ts'
@@ -91,23 +91,25 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
       ...(hooks && { [quorumHooks]: hooks }),
     }),
   )
-  let answer: ((request: Uint8Array, asker: Asker) => Promise<Uint8Array>) | undefined
+  let answer: MessageHandler | undefined
   let store: Parameters<Link['serve']>[1]
   /** `reachedAt`: see `Asker`. */
   const execute = (reachedAt: () => Address | undefined, own?: Transport): HandledApi =>
-    handle(taggedExecuteApi, async (request, { principal, version, peer: { remoteAddress } }) => {
+    handle(taggedExecuteApi, async (request, context) => {
+      const { principal, version, peer } = context
       assertMeant(request, clusterId)
       if (answer === undefined) throw nodeNotReady('the node is starting')
       if (request.storeId !== undefined && request.storeId !== store?.id())
         throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this node belongs to another store')
       if (request.message[0] === messageType.members) assertMayJoin(request.message, principal, options)
       const address = reachedAt()
-      const response = await answer(request.message, {
+      const asker = {
         principal,
-        remoteAddress,
+        remoteAddress: peer.remoteAddress,
         ...(address && { reachedAt: address }),
         ...(own && { maxFrameBytes: own.maxFrameBytes ?? Infinity }),
-      })
+      }
+      const response = await answer(request.message, asker, returnPathOf(context))
       const message = fitResponse(request.message, response, (own ?? transport).maxFrameBytes)
       return { message, votersTag: version > 0 ? (store?.votersTag?.() ?? 0) : 0 }
     })

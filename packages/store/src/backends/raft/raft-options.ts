@@ -1,7 +1,7 @@
 import type { NodeId, RaftNode, RaftOptions, StateMachine } from '@quorate/raft'
 import type { Address } from '@quorate/transport'
 import type { Trouble } from '../../problems/problem.ts'
-import type { Asker } from '../../protocol/asker.ts'
+import type { MessageHandler } from '../../protocol/return-path.ts'
 import type { Position } from '../../protocol/ordering.ts'
 import type { RestoreWatch } from './restore-watch.ts'
 
@@ -12,10 +12,7 @@ export interface CommandLink {
   /** Sends `request` to another node, at most once. @throws if no response arrived */
   ask(to: NodeId, request: Uint8Array, options?: { readonly timeoutMs: number }): Promise<Uint8Array>
   /** Sets the handler of other nodes' requests; see `Ordering`. @param store - what clients check: the store's id, and a checksum of its voters */
-  serve(
-    answer: (request: Uint8Array, asker?: Asker) => Promise<Uint8Array>,
-    store?: { id(): string | undefined; votersTag?(): number },
-  ): void
+  serve(answer: MessageHandler, store?: { id(): string | undefined; votersTag?(): number }): void
 }
 
 /**

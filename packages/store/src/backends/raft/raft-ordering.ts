@@ -51,6 +51,7 @@ import type { Trouble } from '../../problems/problem.ts'
 import { reportHealth } from '../../problems/backend-health.ts'
 import { type QuorumFacts, quorumTroubles, whyNoLeader } from './quorum-health.ts'
 import { afterExecution, nodeNotReady } from '../../protocol/not-executed.ts'
+import type { MessageHandler } from '../../protocol/return-path.ts'
 
 /** The log backend on a Raft quorum. Raft's leader executes the commands. */
 export class RaftOrdering implements Ordering {
@@ -251,11 +252,11 @@ export class RaftOrdering implements Ordering {
     return answer.length > 0 ? answer : this.ask(leaderId, request).catch(afterExecution)
   }
 
-  serve(answer: (request: Uint8Array, asker?: Asker) => Promise<Uint8Array>): void {
+  serve(answer: MessageHandler): void {
     this.#answer = answer
     this.#raft?.attachments.serve(inAttachments(answer))
     const { link, peers = {} } = this.#options
-    const respond = async (request: Uint8Array, asker?: Asker): Promise<Uint8Array> => {
+    const respond: MessageHandler = async (request, asker, path) => {
       // Other nodes already name this one. If it refused commands now, later ones would overtake their retries.
       if (isBundle(request) && this.#isAboutToLead) await this.#nextLeadership.promise
       const answered = asker && answerClient(request, asker, this.#leader)
@@ -268,7 +269,7 @@ export class RaftOrdering implements Ordering {
             await answerOnLeader(this.raft, peers, decodeMembersRequest(request), this.#options.isExempt),
           )
         default:
-          return answer(request, asker)
+          return answer(request, asker, path)
       }
     }
     const locate = async (request: Uint8Array, asker?: Asker): Promise<Uint8Array> => {
@@ -288,7 +289,7 @@ export class RaftOrdering implements Ordering {
         offset,
       })
     }
-    link?.serve((request, asker) => (asksForStore(request) ? locate : respond)(request, asker), {
+    link?.serve((request, asker, path) => (asksForStore(request) ? locate : respond)(request, asker, path), {
       id: () => this.#raft?.status().quorumId,
       votersTag: () => (this.#raft === undefined ? 0 : tagOf(this.#raft.status().voters)),
     })

@@ -12,6 +12,7 @@ import {
 } from '@quorate/transport'
 import { executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
+import { type MessageHandler, returnPathOf } from '../../protocol/return-path.ts'
 
 /** Dependencies of a {@link LeaderLink}. */
 export interface LeaderLinkOptions {
@@ -38,7 +39,7 @@ export class LeaderLink {
   readonly #options: LeaderLinkOptions
   #server: RpcServer | undefined
   #client: RpcClient | undefined
-  #answer: ((request: Uint8Array) => Promise<Uint8Array>) | undefined
+  #answer: MessageHandler | undefined
 
   constructor(options: LeaderLinkOptions) {
     this.#options = options
@@ -56,7 +57,7 @@ export class LeaderLink {
   async #listen(address: Address): Promise<Address> {
     const { store, nodeId, transport, clock } = this.#options
     const own = recipient(store, nodeId)
-    const execute = handle(taggedExecuteApi, async ({ clusterId, storeId, message }) => {
+    const execute = handle(taggedExecuteApi, async ({ clusterId, storeId, message }, context) => {
       if (clusterId[0] === own[0] && !own.equals(clusterId))
         throw new RpcError(
           'INCONSISTENT_CLUSTER_ID',
@@ -65,7 +66,7 @@ export class LeaderLink {
       if (this.#answer === undefined) throw nodeNotReady('the node is starting')
       if (storeId !== undefined && storeId !== this.#options.storeId())
         throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this node belongs to another store')
-      return { message: await this.#answer(message), votersTag: 0 }
+      return { message: await this.#answer(message, undefined, returnPathOf(context)), votersTag: 0 }
     })
     // Any peer can send malformed requests at any rate.
     const logger = limitRepeats(this.#options.logger, clock)
@@ -74,7 +75,7 @@ export class LeaderLink {
   }
 
   /** Sets the handler for forwarded requests. */
-  serve(answer: (request: Uint8Array) => Promise<Uint8Array>): void {
+  serve(answer: MessageHandler): void {
     this.#answer = answer
   }
 

@@ -44,6 +44,7 @@ import { bounds, type Trouble } from '../../problems/problem.ts'
 import { reportHealth } from '../../problems/backend-health.ts'
 import { Retry } from '../../problems/retry.ts'
 import { isAccessRefusal } from '../../protocol/assert-authorized.ts'
+import type { MessageHandler } from '../../protocol/return-path.ts'
 
 /** Milliseconds for which an opening waits for a failing log, while the offsets have to advance. */
 const advanceTimeoutMs = 10_000
@@ -286,9 +287,9 @@ class SharedOrdering implements Ordering {
     this.#work()
   }
 
-  serve(answer: (request: Uint8Array) => Promise<Uint8Array>): void {
-    this.#link.serve(async (request) => {
-      if (request[0] !== messageType.leader) return answer(request)
+  serve(answer: MessageHandler): void {
+    this.#link.serve(async (request, asker, path) => {
+      if (request[0] !== messageType.leader) return answer(request, asker, path)
       if (asksForStore(request)) return this.#locate(request, answer)
       return isMarkQuestion(request) ? this.#answerMark(decodeMarkQuestion(request)) : this.#nameLeader()
     })

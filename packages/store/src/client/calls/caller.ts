@@ -63,7 +63,10 @@ export class Caller {
   readonly #timer: EarliestTimer
   /** In the order of their sequences. */
   readonly #calls = new InFlight<SentCall>()
-  readonly #runs = new Runs<SentCall>((attempt) => this.#ended(attempt))
+  readonly #runs = new Runs<SentCall>(
+    (attempt) => this.#ended(attempt),
+    (attempt) => this.#renew(attempt),
+  )
   /** The timers of the calls that are to be sent again. */
   readonly #retries = new Set<Cancel>()
   /** Calls that have their result, and wait until their writes are visible here. */
@@ -219,6 +222,14 @@ export class Caller {
     const showsLoss = this.#options.resends?.answered(call, number)
     this.#take(call, reply, wasUncertain)
     if (showsLoss === true) this.resendOverdue(call.sentMs)
+  }
+
+  /** Only one attempt of a term keeps asking, or the result would be sent once for each. */
+  #renew({ call, number }: Attempt<SentCall>): number | undefined {
+    if (number === call.attempt || number < call.firstOfTerm) return this.#acknowledged(call)
+    // This attempt was not lost, although its copy will get the result.
+    call.lastCopy = -1
+    return undefined
   }
 
   #senderFor({ storeChanges, term, highestTerm }: SentCall): Sender {

@@ -23,6 +23,10 @@ export class Attempt<Call> implements Recipient {
     this.#runs.add(this)
   }
 
+  renew(): number | undefined {
+    return this.#runs.renew(this)
+  }
+
   reject(error: unknown): void {
     this.error = error
     this.#runs.add(this)
@@ -34,10 +38,13 @@ export class Attempt<Call> implements Recipient {
  * job. A leader replies in the middle of its work, and a call that was sent again from there would find it half done.
  */
 export class Runs<Call> {
+  /** See `Recipient.renew`. */
+  readonly renew: (attempt: Attempt<Call>) => number | undefined
   readonly #handOver: () => void
   #run: Attempt<Call>[] = []
 
-  constructor(ended: (attempt: Attempt<Call>) => void) {
+  constructor(ended: (attempt: Attempt<Call>) => void, renew: Runs<Call>['renew']) {
+    this.renew = renew
     this.#handOver = () => {
       const run = this.#run
       this.#run = []

@@ -12,6 +12,7 @@ import { moved } from '../../protocol/reply.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { ReadPace } from './read-pace.ts'
+import type { ReturnPath } from '../../protocol/return-path.ts'
 
 /** Dependencies of {@link localPage}. */
 export interface LocalPagesSource {
@@ -43,6 +44,7 @@ export async function localPage(
   given: PageRequest,
   signal: AbortSignal | undefined,
   pace: ReadPace,
+  path?: ReturnPath,
 ): Promise<Page> {
   const { indexer, replica, clock } = source
   const isAhead = given.isOfReceipts !== true && given.after > replica.folded.state.offset
@@ -50,7 +52,7 @@ export async function localPage(
   const beganMs = clock.now()
   const request = { ...given }
   for (;;) {
-    const turn = pace.enter()
+    const turn = pace.enter(path)
     if (turn !== undefined) await turn
     const { state, last } = replica.folded
     let page: Page | undefined

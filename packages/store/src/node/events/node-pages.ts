@@ -12,6 +12,7 @@ import { assertFitted } from '../../protocol/frame-limit.ts'
 import { Transfer, type TransferOptions } from '../../client/events/transfer.ts'
 import { healthOf } from '../../problems/backend-health.ts'
 import { isAccessRefusal } from '../../protocol/assert-authorized.ts'
+import type { ReturnPath } from '../../protocol/return-path.ts'
 
 /** Dependencies of {@link NodePages}. */
 export interface NodePagesOptions extends Omit<LocalPagesSource, 'indexer'> {
@@ -46,10 +47,15 @@ export class NodePages {
   }
 
   /** A `PageSource`. @param pace - that of the request's session, if it has one */
-  page(request: PageRequest, signal: AbortSignal | undefined, pace?: ReadPace): Promise<Page> {
+  page(
+    request: PageRequest,
+    signal: AbortSignal | undefined,
+    pace?: ReadPace,
+    path?: ReturnPath,
+  ): Promise<Page> {
     if (this.#local === undefined || !this.#options.isOn()) return this.#pageLater(request, signal, pace)
     const own = request.isOfSubscription === true ? this.#subscriptions : this.#reads
-    return localPage(this.#local, request, signal, pace ?? own)
+    return localPage(this.#local, request, signal, pace ?? own, path)
   }
 
   /** See {@link localPageNow}. The history must be on. */

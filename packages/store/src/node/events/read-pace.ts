@@ -1,10 +1,13 @@
 import { afterOthers, type Cancel, type Clock, EarliestTimer } from '@quorate/base'
 import type { HistoryEntry } from '../../protocol/history/history-entry.ts'
+import type { ReturnPath } from '../../protocol/return-path.ts'
 
 /** The work between two turns of the event loop, in events: about two milliseconds. A search and every 2 KiB count too. */
 const workPerTurn = 512
 const workPerSearch = 8
 const bytesPerWork = 2_048
+/** What a reader counts when its connection has room again. Its page is read later, and all others would wake in vain. */
+const expectedPageBytes = 262_144
 
 /**
  * Lets a group of readers search the index one at a time, and yields to the event loop between them. Neither a long scan nor an
@@ -24,17 +27,34 @@ export class ReadPace {
     this.#isFull = isFull
   }
 
-  /** Waits for the reader's turn, if it must. The reader then calls {@link leave}. */
-  enter(): Promise<void> | undefined {
+  /** Waits for the reader's turn, and for room on its connection, if it must. Unless that fails, the reader then calls {@link leave}. */
+  enter(path?: ReturnPath): Promise<void> | undefined {
+    const turn = this.#enter()
+    return path !== undefined && (turn !== undefined || path.gate.isBlocked)
+      ? this.#withRoom(turn, path)
+      : turn
+  }
+
+  /** A reader whose client does not read gives up its turn. */
+  async #withRoom(turn: Promise<void> | undefined, { gate, context }: ReturnPath): Promise<void> {
+    await turn
+    while (gate.isBlocked) {
+      this.#next()
+      await gate.wait(() => gate.count(expectedPageBytes), context.signal)
+      await this.#enter()
+    }
+  }
+
+  #enter(): Promise<void> | undefined {
     if (this.#state === 'free') this.#state = this.#isFull() ? 'full' : 'free'
     if (this.#state !== 'free') return new Promise((resolve) => this.#queue.push(resolve))
     this.#state = 'busy'
     return undefined
   }
 
-  /** Ends a turn in which `entries` were read. @param rows - the rows of tables that were read */
-  leave(entries: readonly HistoryEntry[] = [], rows = 0): void {
-    this.#work += workPerSearch + rows
+  /** Ends a turn in which `entries` were read. @param rows - the rows of tables that were read, which have `rowBytes` */
+  leave(entries: readonly HistoryEntry[] = [], rows = 0, rowBytes = 0): void {
+    this.#work += workPerSearch + rows + rowBytes / bytesPerWork
     for (const entry of entries)
       this.#work += 1 + ('record' in entry ? entry.record.length / bytesPerWork : 0)
     if (this.#work < workPerTurn) return this.#next()

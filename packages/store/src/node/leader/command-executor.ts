@@ -1,4 +1,5 @@
 import { isInstance, silentLogger, Turn } from '@quorate/base'
+import { largeResultBytes } from '@quorate/base/internal'
 import { type Announcement, Answered, type BatchId, finalBatch } from '../../protocol/batch-codec.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Call } from '../../protocol/history/call-options.ts'
@@ -6,7 +7,7 @@ import type { Request } from '../../state-machine/engine.ts'
 import { EntityPending } from '../../state-machine/entities/entity-reads.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Memories } from '../../state-machine/commands/transaction.ts'
-import type { StoreError } from '../../errors.ts'
+import { StoreError } from '../../errors.ts'
 import { migrateCommand } from '../../state-machine/migrations/migrations.ts'
 import { lineageCommand, lineageOf } from '../../state-machine/system/lineage-command.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -20,6 +21,7 @@ import {
 } from '../../protocol/announcements.ts'
 import {
   Answer,
+  type Bundle,
   type CommandRequest,
   failure,
   notLeader,
@@ -44,6 +46,7 @@ import { RuleCheck } from './rule-check.ts'
 import { SentBatches } from './sent-batches.ts'
 import { maxStepsInFlight, PendingCommand } from './pending-command.ts'
 import { PendingCommands } from './pending-commands.ts'
+import type { ResultWindows } from './result-windows.ts'
 
 /**
  * Executes commands on the leader for one term. Each runs on the latest state, including uncommitted writes, and its records
@@ -51,6 +54,7 @@ import { PendingCommands } from './pending-commands.ts'
  */
 export class CommandExecutor {
   readonly memory: MemoryGuard
+  readonly results: ResultWindows
   readonly #options: CommandExecutorOptions
   readonly #turn = new Turn(() => this.#endTurn())
   readonly #memories: Memories = new Map()
@@ -73,7 +77,8 @@ export class CommandExecutor {
 
   constructor(options: CommandExecutorOptions, { state, last, memberSchemas }: Folded) {
     this.#options = options
-    this.#pending = new PendingCommands(options)
+    this.#pending = new PendingCommands(options, (waiting) => this.#resume(waiting))
+    this.results = this.#pending.results
     this.#confirmations = new Confirmations(options, {
       confirmed: (waiting) => this.#settle(waiting),
       failed: (waiting) => this.#requestRetry(waiting),
@@ -95,8 +100,8 @@ export class CommandExecutor {
   }
 
   /** Executes a command of a session once, however often it is retried. */
-  answer(request: CommandRequest, recipient: Pick<Recipient, 'resolve'>): void {
-    const waiting = this.#pending.admitOnce(request, recipient, this.#newest.offset)
+  answer(request: CommandRequest, recipient: Pick<Recipient, 'resolve'>, bundle?: Bundle): void {
+    const waiting = this.#pending.admitOnce(request, recipient, this.#newest.offset, bundle)
     if (waiting !== undefined) this.#execute(waiting)
   }
 
@@ -199,6 +204,7 @@ export class CommandExecutor {
     if (request.command === endCommand) return this.#endStore(waiting)
     if (request.command === lineageCommand) this.#sent.countIds()
     if (request.mark !== undefined) return this.#mark(waiting, request.mark)
+    if (!this.results.isEmpty && this.#mayDefer(waiting) && this.results.defers(waiting)) return
     const pause = tables?.writeFailure === undefined ? tables?.ready() : undefined
     if (pause !== undefined) return this.#executeAfter(pause, waiting)
     const batch = this.#batchAt(request.timeMs)
@@ -220,6 +226,7 @@ export class CommandExecutor {
         entities,
       )
       let decision = engine.decide(this.#newest, request, leading, this.#records)
+      if (waiting.isRepetition && (decision.count > 0 || decision.again)) throw resultReleased(request)
       if (request.options?.erase && calls)
         decision = calls.eraser.write(waiting, decision, batch, this.#records, this.#schemas.others)
       this.#options.tracer?.executed(waiting, startMs)
@@ -238,6 +245,8 @@ export class CommandExecutor {
       const hasReceipt = calls?.executed(waiting, decision, batch, () => this.#records.written(start))
       waiting.unsettled += 1
       waiting.outcome = again ? undefined : new Answer(answer, state.offset)
+      if (answer.length >= largeResultBytes && !again) this.#countResult(waiting, answer.length)
+      waiting.hasRun = true
       if (again) this.#scheduleStep(waiting)
       if (count === 0 && hasReceipt !== true) {
         this.#unwritten.push(waiting)
@@ -248,7 +257,8 @@ export class CommandExecutor {
       batch.commands.push(waiting)
       if (schema !== undefined) this.#record(schema, batch)
       if (!again && isOfSession(request)) {
-        batch.answered.push(new Answered(request.session, request.sequence, request.acknowledged, answer))
+        const acknowledged = Math.max(request.acknowledged, waiting.acknowledged)
+        batch.answered.push(new Answered(request.session, request.sequence, acknowledged, answer))
         batch.answerBytes += answer.length
       }
     } catch (error) {
@@ -258,6 +268,19 @@ export class CommandExecutor {
       return this.#holdUnwritten(waiting, waiting.failedWith(error, this.#newest.offset))
     }
     this.#sendIfFull(batch)
+  }
+
+  /** Heartbeats never wait for room, and neither do built-in commands, such as the acknowledgements of a consumer. */
+  #mayDefer({ bundle, hasRun, request: { command } }: PendingCommand): boolean {
+    if (bundle === undefined || hasRun || command[0] === '.') return false
+    const declared = this.#options.engine.commands.get(command)
+    return declared?.withFetch !== true && !declared?.answerDelayMs
+  }
+
+  #countResult({ bundle, hasRun, request, shared }: PendingCommand, bytes: number): void {
+    if (bundle === undefined || !isOfSession(request)) return
+    shared.isRepeatable = !hasRun && request.options?.erase === undefined
+    this.results.add(request, bytes)
   }
 
   /** @param loadingSinceMs - if it waits for an entity */
@@ -429,4 +452,9 @@ export class CommandExecutor {
 
 function isOfSession(request: Request & Partial<CommandRequest>): request is CommandRequest {
   return request.session !== undefined
+}
+
+function resultReleased({ command }: Request): StoreError {
+  const message = `${command}: its response was lost, and the leader had no room to retain the result; nothing was written, so retry`
+  return new StoreError('STORE_OVERLOADED', message)
 }

@@ -2,7 +2,15 @@ import type { Request } from '../../state-machine/engine.ts'
 import { detachResult } from '../../state-machine/commands/result.ts'
 import { StoreError } from '../../errors.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
-import { Answer, type CommandRequest, failure, type Recipient, type Reply } from '../../protocol/reply.ts'
+import {
+  Answer,
+  type Bundle,
+  type CommandRequest,
+  failure,
+  notLeader,
+  type Recipient,
+  type Reply,
+} from '../../protocol/reply.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Ending } from '../../client/calls/in-flight.ts'
 import type { CallHashes } from './receipts.ts'
@@ -42,6 +50,12 @@ export class SharedReply {
   #reply: Reply | undefined
   #awaited: PromiseWithResolvers<Reply> | undefined
   #isDetached = false
+  /** Once the command has been deferred: the later attempts. Its caller asks again after each response, so most of them are over. */
+  #attempts: Map<Pick<Recipient, 'resolve'>, Bundle> | undefined
+  /** Whether another execution could replace its result, if that writes nothing. */
+  isRepeatable = false
+  /** Its caller may have a result that is no longer here. */
+  isReleased = false
 
   constructor(recipient: Pick<Recipient, 'resolve'> | undefined) {
     this.#recipient = recipient
@@ -52,12 +66,39 @@ export class SharedReply {
     return this.#reply ? Promise.resolve(this.#reply) : (this.#awaited ??= Promise.withResolvers()).promise
   }
 
+  /** The command, which came in `bundle`, waits for room for its result. */
+  defer(bundle: Bundle): void {
+    this.#attempts ??= new Map()
+    bundle.deferred()
+  }
+
+  /** Gives the reply to a later attempt too. */
+  join(recipient: Pick<Recipient, 'resolve'>, bundle: Bundle | undefined): void {
+    const attempts = this.#attempts
+    if (attempts === undefined || bundle === undefined)
+      return void this.promise.then((reply) => recipient.resolve(reply))
+    for (const [other, ofOther] of attempts)
+      if (ofOther.isOver && attempts.delete(other)) other.resolve(notLeader)
+    attempts.set(recipient, bundle)
+    bundle.deferred()
+  }
+
+  /** Frees the memory of a result that was sent. */
+  release(): void {
+    if (!this.isRepeatable || this.#reply === undefined) return
+    this.#reply = undefined
+    this.isReleased = true
+  }
+
   resolve(reply: Reply): void {
     this.#reply = this.#isDetached ? detached(reply) : reply
     this.#recipient?.resolve(reply)
     this.#recipient = undefined
     this.#awaited?.resolve(reply)
     this.#awaited = undefined
+    if (this.#attempts === undefined) return
+    for (const recipient of this.#attempts.keys()) recipient.resolve(reply)
+    this.#attempts = undefined
   }
 
   /** From now on, it keeps only what a retry needs. */
@@ -88,6 +129,14 @@ export class PendingCommand extends Stopwatch implements Ending {
   isOver = false
   /** How far its options are checked. */
   checked: CheckedOptions | undefined
+  /** Undefined for a command of this process. */
+  bundle: Bundle | undefined
+  /** Whether a step has been executed. */
+  hasRun = false
+  /** It replaces a released result, which its caller may have, so it must not write. */
+  isRepetition = false
+  /** What its caller has acknowledged while it was deferred. */
+  acknowledged = 0
 
   constructor(request: PendingCommand['request'], recipient?: Pick<Recipient, 'resolve'>) {
     super()

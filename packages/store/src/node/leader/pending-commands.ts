@@ -1,5 +1,6 @@
 import { InFlight } from '../../client/calls/in-flight.ts'
 import {
+  type Bundle,
   type CommandRequest,
   notLeader,
   outcomeUnknown,
@@ -9,19 +10,34 @@ import {
 import { Sessions } from '../replica/sessions.ts'
 import type { CommandExecutorOptions } from './executor-options.ts'
 import { PendingCommand, type SharedReply } from './pending-command.ts'
+import { ResultWindows } from './result-windows.ts'
+import { SentResults } from './sent-results.ts'
 
 const detach = (shared: SharedReply): SharedReply => shared.detach()
+/** The deferred commands of all sessions, as a multiple of `maxPendingCommands`. */
+const deferredShare = 4
 
 /** The commands that a leader has taken in its term. It admits each once, within a limit, and sends its reply. */
 export class PendingCommands {
+  readonly results: ResultWindows
   readonly #options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'tracer'>
   /** For retried commands. The log has no result for a command that wrote nothing. */
   readonly #replies = new Sessions<SharedReply>()
   readonly #waiting = new InFlight<PendingCommand>()
   #isClosed = false
 
-  constructor(options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'tracer'>) {
+  constructor(
+    options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'tracer'>,
+    resume: (waiting: PendingCommand) => void,
+  ) {
+    const sent = new SentResults(this.#replies)
     this.#options = options
+    this.results = new ResultWindows({
+      clock: options.clock,
+      resume,
+      abandon: (waiting) => this.reply(waiting, notLeader),
+      onLeft: (result) => sent.add(result),
+    })
   }
 
   /** @param offset - of the leader's newest state @returns undefined if the command must not run; `recipient` gets a reply regardless */
@@ -29,15 +45,20 @@ export class PendingCommands {
     request: CommandRequest,
     recipient: Pick<Recipient, 'resolve'>,
     offset: number,
+    bundle?: Bundle,
   ): PendingCommand | undefined {
     const { session, sequence, acknowledged } = request
+    if (!this.results.isEmpty) this.results.asked(request)
     const known = this.#replies.recall(session, sequence)
-    if (known.kind === 'answered') return void known.answer.promise.then((reply) => recipient.resolve(reply))
-    if (known.kind !== 'new') {
+    if (known.kind === 'answered' && !known.answer.isReleased)
+      return void known.answer.join(recipient, bundle)
+    if (known.kind !== 'new' && known.kind !== 'answered') {
       recipient.resolve(known.kind === 'acknowledged' ? notLeader : { kind: 'session-expired', offset })
       return undefined
     }
     const waiting = new PendingCommand(request, recipient)
+    waiting.bundle = bundle
+    waiting.isRepetition = waiting.shared.isRepeatable = known.kind === 'answered'
     // Before it is admitted: an immediate `not-leader` must find this entry to drop it.
     this.#replies.keep(session, sequence, acknowledged, waiting.shared, offset, detach)
     return this.admit(waiting) ? waiting : undefined
@@ -51,7 +72,7 @@ export class PendingCommands {
   /** @returns whether the command may run. Otherwise it has its reply */
   admit(waiting: PendingCommand): boolean {
     const { maxPendingCommands } = this.#options.limits
-    const isFull = this.#waiting.size >= maxPendingCommands
+    const isFull = this.#waiting.size >= maxPendingCommands && !this.#fitsBesideDeferred(waiting)
     this.#waiting.add(waiting)
     waiting.enteredMs = this.#options.clock.now()
     if (this.#isClosed) this.reply(waiting, notLeader)
@@ -69,18 +90,29 @@ export class PendingCommands {
     const { calls, tracer } = this.#options
     const { session, sequence = 0 } = waiting.request
     // A retry must be executed, not answered from the cache.
-    if ((reply === notLeader || reply === outcomeUnknown) && session !== undefined)
-      this.#replies.drop(session, sequence)
+    const isVoid = reply === notLeader || reply === outcomeUnknown
+    if (isVoid && session !== undefined && !waiting.isRepetition) this.#replies.drop(session, sequence)
     calls?.ended(waiting)
     waiting.shared.resolve(tracer?.replied(waiting, waiting.request, reply) ?? reply)
+    if (isVoid && waiting.isRepetition) waiting.shared.release()
   }
 
   replyToAll(reply: Reply): void {
     for (const waiting of this.#waiting) this.reply(waiting, reply)
+    this.results.clear()
   }
 
   /** Refuses all later commands. */
   close(): void {
     this.#isClosed = true
+  }
+
+  /** The deferred commands of a caller that does not read must not lock out the others. */
+  #fitsBesideDeferred({ request }: PendingCommand): boolean {
+    const { maxPendingCommands } = this.#options.limits
+    const { deferredCount } = this.results
+    const own = this.results.deferredIn(request)
+    if (own > 0 && deferredCount >= deferredShare * maxPendingCommands) return false
+    return this.#waiting.size - deferredCount + own < maxPendingCommands
   }
 }

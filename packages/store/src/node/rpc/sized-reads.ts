@@ -4,6 +4,7 @@ import { payloadBytes, type ResponseRoom } from '../../protocol/frame-limit.ts'
 import { answerRead } from '../../protocol/messages/read-message.ts'
 import { decodeSizedRead, encodeSlice } from '../../protocol/messages/sized-read.ts'
 import type { CommandRequest, Reply } from '../../protocol/reply.ts'
+import type { ReturnPath } from '../../protocol/return-path.ts'
 
 interface Held {
   readonly response: Uint8Array
@@ -38,6 +39,7 @@ export class SizedReads {
     asker: Asker | undefined,
     maxFrameBytes: number,
     read: (request: CommandRequest, room: ResponseRoom) => Reply | Promise<Reply>,
+    path?: ReturnPath,
   ): Promise<Uint8Array> {
     const { clock, random } = this.#ports
     const sized = decodeSizedRead(message)
@@ -49,13 +51,19 @@ export class SizedReads {
     const beganMs = clock.now()
     this.#evict()
     const respond = (): Promise<Uint8Array> =>
-      answerRead(message, (request) => read(request, { maxBytes, pageBytes }))
+      answerRead(message, (request) => read(request, { maxBytes, pageBytes, path }))
     if (sized === undefined) return respond()
     const { rest } = sized
     const principal = asker?.principal
     const response = rest === undefined ? await respond() : this.#take(rest.id, principal)
     const from = rest?.from ?? 0
-    const end = response.length - from > pageBytes + slackBytes ? from + pageBytes : response.length
+    // In a burst, each held response would displace another that is half fetched. The connection's backpressure bounds whole ones.
+    const isWhole =
+      path !== undefined &&
+      this.#heldBytes + response.length > maxHeldBytes &&
+      response.length <= Math.min(maxBytes, maxFrameBytes - 2 * slackBytes)
+    const end =
+      !isWhole && response.length - from > pageBytes + slackBytes ? from + pageBytes : response.length
     let id = 0
     if (end < response.length) {
       id = rest?.id ?? 1 + Math.floor(random() * 2 ** 52)

@@ -89,7 +89,9 @@ export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
 
 /** Packs one reply a command, in their order. */
 export function encodeReplies(replies: readonly BundledReply[], isWithTimes = false): Uint8Array {
-  const out = new ByteWriter(256)
+  let bytes = 256
+  for (const reply of replies) bytes += reply.kind === 'answered' ? reply.answer.length + 24 : 1
+  const out = new ByteWriter(bytes)
   writeVarint(out, isWithTimes ? versions.timed : versions.plain)
   for (const reply of replies) {
     writeVarint(out, kinds.indexOf(reply.kind))

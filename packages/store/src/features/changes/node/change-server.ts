@@ -24,6 +24,7 @@ import type { ChangeSession } from './change-session.ts'
 import { type ChangeLimits, ChangeSessions, defaultChangeLimits } from './change-sessions.ts'
 import { RecentChanges } from './recent-changes.ts'
 import { isMigrating } from './stored-rows.ts'
+import type { ReturnPath } from '../../../protocol/return-path.ts'
 
 /** Dependencies of a {@link ChangeServer}. */
 export interface ChangeServerOptions {
@@ -48,6 +49,7 @@ export interface ChangeCall {
   readonly principal: string | undefined
   /** What the client's link carries in time. */
   readonly pageBytes: number
+  readonly path?: ReturnPath | undefined
   /** Authorizes the request again. @returns undefined if it is still allowed */
   readonly refusal: () => Reply | undefined
 }
@@ -184,9 +186,10 @@ export class ChangeServer {
     }, !isMoved)
   }
 
-  async #nextPage(session: ChangeSession, { pageBytes, refusal }: ChangeCall): Promise<Reply> {
-    await this.#pace.enter()
+  async #nextPage(session: ChangeSession, { pageBytes, path, refusal }: ChangeCall): Promise<Reply> {
+    await this.#pace.enter(path)
     let work = 0
+    let bytes = 0
     try {
       const { pages } = session
       if (pages === undefined || !this.#sessions.has(session)) return this.#noSession()
@@ -200,11 +203,12 @@ export class ChangeServer {
       // Half, so that the last row rarely needs a second slice.
       const page = pages.next(pageBytes / 2)
       work = page.work + session.selection.given.length
+      bytes = page.records.length
       if (!page.hasMore) session.finish()
       this.#sessions.responded(session)
       return answered({ ...page, session: session.id, origin: this.#origin })
     } finally {
-      this.#pace.leave([], work)
+      this.#pace.leave([], work, bytes)
     }
   }
 

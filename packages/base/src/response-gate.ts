@@ -1,0 +1,39 @@
+/** The key of the {@link ResponseGate} of a link and of its peer. It is no part of the `Transport` port, which others implement. */
+export const responseGate: unique symbol = Symbol.for('quorate.responseGate')
+
+/** A smaller result never waits for room: the limits on the number of requests bound its memory. */
+export const largeResultBytes = 4_096
+
+/** Backpressure for the responses of one accepted connection. A handler that does not ask it is never held back. */
+export interface ResponseGate {
+  /** Whether a response may be built now. */
+  readonly isOpen: boolean
+  /** Whether the peer must read first. Unlike {@link isOpen}, it is for a handler that yields to the event loop by itself. */
+  readonly isBlocked: boolean
+  /** Whether requests take half of what makes the connection stop reading. No further one may then wait for a later request. */
+  readonly isCrowded: boolean
+  /** The size to which a response with several results should keep. */
+  readonly roomBytes: number
+  /** The requests that wait at the gates of the whole listener. */
+  readonly waitingAtListener: number
+  /** Counts a response that was just built, and is not queued yet. */
+  count(bytes: number): void
+  /**
+   * Calls `build` when it is this request's turn.
+   *
+   * @param freesMemory - its results exist already, so it precedes the other requests of the connection
+   * @throws the reason of `signal`, without calling `build`
+   */
+  wait<Result>(
+    build: () => Result | Promise<Result>,
+    signal: AbortSignal,
+    freesMemory?: boolean,
+  ): Promise<Result>
+  /** Lets responses queue up to the listener's limit, instead of closing the connection at its own. */
+  allowBacklog(): void
+}
+
+/** Undefined for every transport but `tcp()` with its default framing. */
+export function responseGateOf(holder: object): ResponseGate | undefined {
+  return (holder as { readonly [responseGate]?: ResponseGate })[responseGate]
+}

@@ -1,0 +1,179 @@
+import type { Clock } from '@quorate/base'
+import type { BundledReply } from '../../protocol/messages/command-messages.ts'
+import type { CommandRequest } from '../../protocol/reply.ts'
+import type { PendingCommand } from './pending-command.ts'
+
+/** Dependencies of {@link ResultWindows}. */
+export interface ResultWindowsOptions {
+  readonly clock: Clock
+  /** Runs a command that was deferred. */
+  readonly resume: (waiting: PendingCommand) => void
+  /** Ends a deferred command whose caller no longer waits. */
+  readonly abandon: (waiting: PendingCommand) => void
+  /** A result no longer counts here. */
+  readonly onLeft: (result: LargeResult) => void
+}
+
+/** Names a result without retaining it. */
+export interface LargeResult extends Pick<CommandRequest, 'session' | 'sequence'> {
+  readonly bytes: number
+}
+
+interface Window {
+  readonly id: number
+  /** By sequence. */
+  readonly unsent: Map<number, LargeResult>
+  /** In the order of their arrival. */
+  readonly deferred: Set<PendingCommand>
+  bytes: number
+  acknowledged: number
+  askedMs: number
+  isScheduled: boolean
+}
+
+/** One frame by default, so that a distant caller needs no further round trips. */
+const maxSessionBytes = 16_777_216
+const maxTotalBytes = 33_554_432
+/** What a session may have however much the others hold. A caller that does not read therefore delays no other. */
+const ownBytes = 262_144
+/** A session that has asked for nothing for this long gives up its room. */
+const abandonedMs = 60_000
+
+/**
+ * Limits the large results that a leader has computed for other processes and not yet sent. While a session has too many, its further
+ * commands wait here, unexecuted and in order. A command without a result holds no room, however long it takes.
+ */
+export class ResultWindows {
+  /** The deferred commands of all sessions. */
+  deferredCount = 0
+  readonly #options: ResultWindowsOptions
+  /** By session. Only one with unsent results or deferred commands has a window. */
+  readonly #windows = new Map<number, Window>()
+  #bytes = 0
+  #sweptMs = -Infinity
+  #resuming: PendingCommand | undefined
+
+  constructor(options: ResultWindowsOptions) {
+    this.#options = options
+  }
+
+  get isEmpty(): boolean {
+    return this.#windows.size === 0
+  }
+
+  deferredIn({ session }: PendingCommand['request']): number {
+    return (session && this.#windows.get(session.id)?.deferred.size) ?? 0
+  }
+
+  /** An attempt has arrived. Its acknowledgement frees the room of the calls that have timed out. */
+  asked({ session, acknowledged }: CommandRequest): void {
+    const nowMs = this.#options.clock.now()
+    const window = this.#windows.get(session.id)
+    if (window !== undefined) {
+      window.askedMs = nowMs
+      this.#acknowledge(window, acknowledged)
+    }
+    if (nowMs - this.#sweptMs < abandonedMs / 4) return
+    this.#sweptMs = nowMs
+    for (const other of this.#windows.values()) if (nowMs - other.askedMs >= abandonedMs) this.#end(other)
+  }
+
+  /** @returns whether `waiting` must not run now. It is then resumed later */
+  defers(waiting: PendingCommand): boolean {
+    const window = this.#windows.get(waiting.request.session!.id)
+    if (window === undefined || waiting === this.#resuming) return false
+    if (window.deferred.size === 0 && this.#hasRoom(window)) return false
+    window.deferred.add(waiting)
+    this.deferredCount += 1
+    waiting.shared.defer(waiting.bundle!)
+    return true
+  }
+
+  /** A command has computed a large result. */
+  add({ session, sequence, acknowledged }: CommandRequest, bytes: number): void {
+    const { id } = session
+    const window = this.#windows.get(id) ?? {
+      id,
+      unsent: new Map(),
+      deferred: new Set(),
+      bytes: 0,
+      acknowledged,
+      askedMs: this.#options.clock.now(),
+      isScheduled: false,
+    }
+    this.#windows.set(id, window)
+    this.#free(window, sequence)
+    window.unsent.set(sequence, { session, sequence, bytes })
+    window.bytes += bytes
+    this.#bytes += bytes
+    if (sequence >= window.acknowledged) return
+    this.#free(window, sequence)
+    this.#review(window)
+  }
+
+  /** A response has taken these replies, which are of one session. */
+  sent(requests: readonly CommandRequest[], replies: readonly BundledReply[]): void {
+    const window = this.isEmpty ? undefined : this.#windows.get(requests[0]!.session.id)
+    if (window === undefined) return
+    for (const [index, { sequence }] of requests.entries())
+      if (replies[index]!.kind !== 'pending') this.#free(window, sequence)
+    this.#review(window)
+  }
+
+  /** Every pending command has had its reply. */
+  clear(): void {
+    for (const window of this.#windows.values()) this.#end(window)
+  }
+
+  #hasRoom({ bytes }: Window): boolean {
+    return bytes < (this.#bytes < maxTotalBytes ? maxSessionBytes : ownBytes)
+  }
+
+  #acknowledge(window: Window, acknowledged: number): void {
+    if (acknowledged <= window.acknowledged) return
+    window.acknowledged = acknowledged
+    for (const sequence of window.unsent.keys()) if (sequence < acknowledged) this.#free(window, sequence)
+    this.#review(window)
+  }
+
+  #free(window: Window, sequence: number): void {
+    const result = window.unsent.get(sequence)
+    if (result === undefined) return
+    window.unsent.delete(sequence)
+    window.bytes -= result.bytes
+    this.#bytes -= result.bytes
+    this.#options.onLeft(result)
+  }
+
+  #review(window: Window): void {
+    if (window.deferred.size === 0 && window.unsent.size === 0) this.#windows.delete(window.id)
+    if (window.deferred.size === 0 || window.isScheduled || !this.#hasRoom(window)) return
+    window.isScheduled = true
+    // After the response that has made the room is on its way.
+    this.#options.clock.setTimer(0, () => this.#drain(window))
+  }
+
+  #drain(window: Window): void {
+    window.isScheduled = false
+    for (const waiting of window.deferred) {
+      if (!this.#hasRoom(window)) return
+      window.deferred.delete(waiting)
+      this.deferredCount -= 1
+      // The log then lets every node discard the results that have arrived meanwhile.
+      waiting.acknowledged = window.acknowledged
+      this.#resuming = waiting
+      if (waiting.request.sequence! < window.acknowledged) this.#options.abandon(waiting)
+      else this.#options.resume(waiting)
+      this.#resuming = undefined
+    }
+    if (this.#windows.get(window.id) === window) this.#review(window)
+  }
+
+  #end(window: Window): void {
+    this.#windows.delete(window.id)
+    for (const sequence of window.unsent.keys()) this.#free(window, sequence)
+    for (const waiting of window.deferred) this.#options.abandon(waiting)
+    this.deferredCount -= window.deferred.size
+    window.deferred.clear()
+  }
+}

@@ -1,0 +1,19 @@
+import { type ResponseGate, responseGateOf } from '@quorate/base/internal'
+import type { RequestContext } from '@quorate/transport'
+import type { Asker } from './asker.ts'
+
+/** The connection on which one request gets its response. */
+export interface ReturnPath {
+  readonly gate: ResponseGate
+  /** Its signal is expensive to create, so only a request that waits may read it. */
+  readonly context: Pick<RequestContext, 'signal'>
+}
+
+/** Handles a message of another node or a client. */
+export type MessageHandler = (message: Uint8Array, asker?: Asker, path?: ReturnPath) => Promise<Uint8Array>
+
+/** Undefined if the transport does not tell when it has room. */
+export function returnPathOf(context: RequestContext): ReturnPath | undefined {
+  const gate = responseGateOf(context.peer)
+  return gate && { gate, context }
+}
