@@ -59,6 +59,8 @@ export class LayeredMap {
   #unsavedBytes = 0
   #obsoleteBytes = 0
   #gaps: Gaps = noGaps
+  /** Its form over the previous base, on which its neighbouring versions may stay. */
+  #former: Lineage['sealed']
 
   constructor(lineage: Lineage, base: Base, changes: Changes = noChanges) {
     this.lineage = lineage
@@ -165,8 +167,12 @@ export class LayeredMap {
 
   /** The differences in the sections before `end`, in key order. It reads only the layers and files that the two do not share. */
   since(older: LayeredMap, end: number): Generator<Difference, void, undefined> {
-    if (older.#base !== this.#base) for (const map of [older, this]) map.#catchUp()
     const range = { from: keyIn(this.lineage.first, []), to: keyIn(end, []), isReverse: false }
+    if (this.#former?.from === older.#base.id)
+      return new LayeredMap(this.lineage, older.#base, this.#former.top).#sinceOnOneBase(older.#copy(), range)
+    if (older.#former?.from === this.#base.id)
+      return this.#copy().#sinceOnOneBase(new LayeredMap(this.lineage, this.#base, older.#former.top), range)
+    if (older.#base !== this.#base) for (const map of [older, this]) map.#catchUp()
     // Copies, because a commit may change the form of either while the caller iterates.
     const was = older.#copy()
     const is = this.#copy()
@@ -188,7 +194,7 @@ export class LayeredMap {
     if (this.#base !== lineage.base)
       this.#rebase(this.since(new LayeredMap(lineage, lineage.base), lineage.end))
     const frozen = this.#changes.size > 0 ? this.#changes : undefined
-    lineage.sealed = sealed
+    lineage.sealed = this.#former = sealed
     lineage.newest = undefined
     lineage.base = this.#base = new Base(this.#base.version, frozen)
     this.#changes = noChanges
@@ -239,6 +245,7 @@ export class LayeredMap {
     const { sealed } = this.lineage
     if (sealed?.from !== this.#base.id) return
     const range = { from: '', to: keyIn(this.lineage.end, []), isReverse: false }
+    this.#former = { from: sealed.from, top: this.#top }
     this.#rebase(this.#sinceOnOneBase(new LayeredMap(this.lineage, this.#base, sealed.top), range))
   }
 
