@@ -95,6 +95,20 @@ export class DiskState {
     if (pause !== undefined) this.offer(images)
   }
 
+  /** Whether a subscriber may {@link spill} these images. Several may share scratch files, and one that has fallen behind may not. */
+  maySpill(images: readonly unknown[]): boolean {
+    return this.isScratch && this.mapsIn(images).every(({ isOnNewestBase }) => isOnNewestBase)
+  }
+
+  /** Tries to write the latest images if they have over `maxBytes` on the heap. They stay readable if that fails. @throws STORE_TABLE_DAMAGED */
+  async save(images: readonly unknown[], maxBytes: number): Promise<void> {
+    const { stack } = this
+    const maps = this.mapsIn(images)
+    if (maps.every(({ unsavedBytes }) => unsavedBytes <= maxBytes)) return
+    if (stack.writing !== undefined) await stack.attempted
+    if (stack.writing === undefined) await Promise.race([stack.attempted, stack.commit(maps)])
+  }
+
   /**
    * The checkpoint of `state`: `header` with what {@link attach} needs, and the pieces `head` and then a snapshot of the parts on
    * the heap. Undefined for a state that a snapshot cannot hold.

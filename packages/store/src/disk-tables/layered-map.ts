@@ -74,6 +74,12 @@ export class LayeredMap {
     return this.#unsavedBytes
   }
 
+  /** Whether it continues the newest commit, so that sealing it reads no file. */
+  get isOnNewestBase(): boolean {
+    this.#catchUp()
+    return this.#base === this.lineage.base
+  }
+
   /** The estimated bytes in the files that those writes have deleted or replaced. */
   get obsoleteBytes(): number {
     this.#catchUp()

@@ -20,7 +20,7 @@ interface Range {
   readonly until: number
 }
 
-type Records = AsyncIterable<Omit<PastRecords, 'now'>>
+type Records = AsyncIterable<Pick<PastRecords, 'after' | 'records'>>
 
 const recordsPerStep = 500
 const backgroundPauseMs = 5

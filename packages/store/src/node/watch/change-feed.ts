@@ -1,11 +1,12 @@
-import { afterOthers, errorCode, isInstance, type NewestValue } from '@quorate/base'
-import { DiskState } from '../../disk-tables/disk-state.ts'
+import { isInstance, type NewestValue } from '@quorate/base'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Change, ChangesOptions } from './change.ts'
-import { earlierState, type EarlierStateSource } from './earlier-state.ts'
-import { type PastRecords, readRecords } from './read-records.ts'
+import type { EarlierStateSource } from './earlier-state.ts'
+import type { Stretch } from './log-pass.ts'
+import { PassQueue } from './pass-queue.ts'
+import { RefoldedStates } from './refolded-states.ts'
 import type { Steps } from './steps.ts'
 
 /** Dependencies of a {@link ChangeFeed}. */
@@ -31,21 +32,33 @@ export interface NextChange<D extends Definition> {
   readonly state: State
 }
 
-/** Bytes of records from the log that end a change. A subscriber that is further behind gets several. */
-const maxChangeBytes = 4_194_304
-/** Without an earlier image, a change cannot be split. This many bytes of records are the most that it carries. */
-const maxResetBytes = 134_217_728
-/** Heap bytes of changes to a disk table that a subscriber which reads the log may hold. */
-const maxStrayBytes = 33_554_432
+/** The state at which the readers of one chain resume. They take their turns, so the first one leaves it here. */
+export interface SharedStart {
+  state?: State | undefined
+}
 
 /** Builds the changes for subscribers: from memory while they keep up, and otherwise from the log. */
 export class ChangeFeed<D extends Definition> {
   readonly ended: ChangeFeedOptions<D>['ended']
   readonly #options: ChangeFeedOptions<D>
+  readonly #states: RefoldedStates
+  /** By the state with which a subscriber starts. One that merely lags does not wait for another's rebuild. */
+  readonly #queues: Readonly<Record<'kept' | 'refolded' | 'rebuilt' | 'none', PassQueue>>
 
   constructor(options: ChangeFeedOptions<D>) {
     this.ended = options.ended
     this.#options = options
+    const states = (this.#states = new RefoldedStates(options))
+    const shared = { source: options, states, ended: options.ended }
+    this.#queues = {
+      kept: new PassQueue({ ...shared, start: ({ from }) => Promise.resolve(from) }),
+      refolded: new PassQueue({ ...shared, start: ({ from }) => states.spillable(from!) }),
+      rebuilt: new PassQueue({
+        ...shared,
+        start: ({ after, newest }, signal) => states.rebuild(after, newest, signal),
+      }),
+      none: new PassQueue(shared),
+    }
   }
 
   /** See `Store.changes`. */
@@ -72,107 +85,72 @@ export class ChangeFeed<D extends Definition> {
   }
 
   /** The change that leads from `last` to `newest`, or part of the way. It is a promise only if the log must be read. */
-  next(last: Progress, newest: State, options: ChangesOptions): NextChange<D> | Promise<NextChange<D>> {
+  next(
+    last: Progress,
+    newest: State,
+    options: ChangesOptions,
+    start?: SharedStart,
+  ): NextChange<D> | Promise<NextChange<D>> {
     if (last === undefined) return this.#change(undefined, newest, undefined)
     const [before, after] = typeof last === 'number' ? [undefined, last] : [last, last.offset]
     const restoredAt = this.#options.restoredAt()
     if (this.#options.resetsReaders === true && after < restoredAt && restoredAt <= newest.offset)
       return this.#change(undefined, newest, undefined)
     if (after < this.#options.newestErased()) return this.#change(before, newest, undefined)
-    const isApart = options.readLog !== false && this.#isApart(before)
+    const isApart = options.readLog !== false && before !== undefined && this.#states.isApart(before, newest)
     const recent = before && !isApart ? this.#options.steps.recordsBetween(after, newest.offset) : undefined
     const isInLog = Number.isInteger(after) && after >= restoredAt && after < newest.offset
     if (recent !== undefined || !isInLog || options.readLog === false)
-      return this.#change(before, newest, recent)
-    return this.#fromLog(before, after, newest, options.signal)
+      return this.#change(before, newest, recent && (() => recent))
+    return this.#fromLog(before, after, newest, start, options.signal)
   }
 
   async #fromLog(
     known: State | undefined,
     after: number,
     newest: State,
-    signal?: AbortSignal,
+    start: SharedStart | undefined,
+    signal: AbortSignal | undefined,
   ): Promise<NextChange<D>> {
-    const { engine } = this.#options
-    let before = known ?? (await earlierState(this.#options, after, signal))
-    // The rows of a table that waits for its migration cannot be compared.
-    if (known === undefined && before !== undefined && engine.migrations.arePending(before))
-      before = undefined
-    const past: PastRecords[] = []
-    let bytes = 0
-    try {
-      for await (const some of readRecords(this.#options, {
-        after,
-        until: newest.offset,
-        end: newest.offset,
-      })) {
-        if (before !== undefined && bytes >= maxChangeBytes) return await this.#partOfTheWay(before, past)
-        // A view would keep the results in its batch in memory too.
-        past.push({ ...some, records: Buffer.from(some.records) })
-        bytes += some.records.length
-        if (bytes > maxResetBytes || signal?.aborted) return this.#change(before, newest, undefined)
-      }
-    } catch (error) {
-      const cause = this.#options.ended() ?? error
-      if (errorCode(cause) !== 'STORE_HISTORY_GONE') throw cause
-      return this.#change(before, newest, undefined)
+    const { engine, steps, newestErased } = this.#options
+    const { kept, refolded, rebuilt, none } = this.#queues
+    const from = known ?? start?.state ?? this.#keptBefore(after)
+    let found =
+      from && (await (this.#states.has(from) ? refolded : kept).read({ after, newest, from }, signal))
+    if (known === undefined) {
+      found ??= await rebuilt.read({ after, newest }, signal)
+      // The rows of a table that waits for its migration cannot be compared.
+      if (found?.before === undefined || engine.migrations.arePending(found.before))
+        found = await none.read({ after, newest }, signal)
+      if (start !== undefined) start.state = found?.before
     }
-    const compared = this.#isApart(before) ? await this.#folded(before!, past) : newest
-    return this.#change(before, newest, this.#recordsAfter(after, past), compared)
+    if (found === undefined) return this.#change(known, newest, undefined)
+    // The log may have been compacted beyond what memory still has.
+    const recent = known && !found.written ? steps.recordsBetween(after, newest.offset) : undefined
+    const written = found.written ?? (recent && (() => recent))
+    return this.#change(
+      found.before,
+      found.state,
+      after < newestErased() ? undefined : written,
+      found.compared,
+    )
   }
 
-  async #partOfTheWay(known: State, past: readonly PastRecords[]): Promise<NextChange<D>> {
-    const before = await this.#spillable(known)
-    const state = await this.#folded(before, past)
-    return this.#change(before, state, this.#recordsAfter(before.offset, past))
-  }
-
-  async #folded(before: State, past: readonly PastRecords[]): Promise<State> {
-    const { engine } = this.#options
-    const disk = DiskState.of(engine, before)
-    let state = before
-    let bytes = 0
-    for (const some of past) {
-      state = engine.fold(state, some.records, some)
-      bytes += some.records.length
-      if (bytes < 65_536) continue
-      bytes = 0
-      if (disk?.isScratch === true) await disk.spill(state.images)
-      await afterOthers()
-    }
-    return state
-  }
-
-  /** `state`, or a copy with files of its own if it has strayed too far from the node's, which it must not write to. */
-  async #spillable(state: State): Promise<State> {
-    const { engine, newScratch } = this.#options
-    const disk = DiskState.of(engine, state)
-    if (disk?.isScratch !== false || newScratch === undefined) return state
-    if (disk.mapsIn(state.images).every(({ unsavedBytes }) => unsavedBytes < maxStrayBytes)) return state
-    const copy = newScratch()
-    const loader = engine.loader({ empty: copy.empty })
-    for (const piece of engine.snapshot(state)) {
-      loader.add(piece)
-      await copy.spill(loader.images)
-      await afterOthers()
-    }
-    return loader.finish()
-  }
-
-  /** Whether its disk tables share no files with the node's, so that comparing the two would read both whole. */
-  #isApart(state: State | undefined): boolean {
-    return state !== undefined && DiskState.of(this.#options.engine, state)?.isScratch === true
-  }
-
-  #recordsAfter(offset: number, past: readonly PastRecords[]): readonly Uint8Array[] | undefined {
-    return offset < this.#options.newestErased() ? undefined : past.map(({ records }) => records)
+  /** A kept state from which the log leads to `offset`, without an erasure or a restore. */
+  #keptBefore(offset: number): State | undefined {
+    const { steps, restoredAt, newestErased } = this.#options
+    const state = steps.before(offset)
+    // The state at offset 0 has its disk tables on the heap.
+    return state !== undefined && state.offset >= Math.max(1, restoredAt(), newestErased())
+      ? state
+      : undefined
   }
 
   /** @param compared - has the same rows as `state` */
   #change(
     before: State | undefined,
     state: State,
-    written: readonly Uint8Array[] | undefined,
+    written: Stretch['written'],
     compared = state,
   ): NextChange<D> {
     const { engine } = this.#options
@@ -183,7 +161,7 @@ export class ChangeFeed<D extends Definition> {
         return engine.changes(before ?? engine.empty, compared)
       },
       get records() {
-        return written?.flatMap((bytes) => engine.recordsOf(bytes))
+        return written?.().flatMap((bytes) => engine.recordsOf(bytes))
       },
       reset: before === undefined,
     }

@@ -20,7 +20,7 @@ export interface Change<D extends Definition> {
 export interface ChangesOptions {
   /**
    * The offset of the last change or record that was processed. Unless it is very recent, the node rebuilds the image at that
-   * offset from a snapshot and the log, which takes the time and memory of a start.
+   * offset from a snapshot and the log, which takes the time and memory of a start. Subscribers that resume together share that work.
    * @default the first change has the whole image
    */
   readonly after?: number

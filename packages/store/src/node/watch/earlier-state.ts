@@ -21,15 +21,18 @@ export interface EarlierStateSource {
   readonly logger: Logger
 }
 
+/** The bytes of records that are folded between two turns of the event loop. */
+export const bytesPerTurn = 32_768
+
 /**
- * Rebuilds the state at an applied `offset` from a snapshot, or from the beginning, and the log after it.
+ * Rebuilds the state at an applied `offset` from a snapshot, or from the beginning, and the log after it. Its indexes are postponed.
  *
  * @returns undefined if the backend no longer has what that takes, or if `signal` aborts
  */
 export async function earlierState(
   source: EarlierStateSource,
   offset: number,
-  signal: AbortSignal | undefined,
+  signal: Pick<AbortSignal, 'aborted'>,
 ): Promise<State | undefined> {
   try {
     for await (const snapshot of source.ordering.readSnapshots?.() ?? []) {
@@ -51,7 +54,7 @@ export async function earlierState(
 async function replay(
   { engine, ordering, milestones, newScratch, clock }: EarlierStateSource,
   offset: number,
-  signal: AbortSignal | undefined,
+  signal: Pick<AbortSignal, 'aborted'>,
   snapshot?: EarlierSnapshot,
 ): Promise<State | undefined> {
   let records: Uint8Array | undefined
@@ -62,9 +65,17 @@ async function replay(
     onLoaded: () => (records = undefined),
   })
   replica.keepOnDisk(newScratch)
+  replica.beginReplay()
+  let bytes = 0
   if (snapshot !== undefined) await replica.load(snapshot.contents)
   for await (const batches of readFrom(ordering, snapshot?.next ?? 0)) {
     for (const batch of batches) {
+      if ((bytes += batch.bytes.length) >= bytesPerTurn) {
+        bytes = 0
+        if (signal.aborted) return undefined
+        await replica.spill()
+        await afterOthers()
+      }
       const { state, last } = replica.folded
       const isWhole = replica.isBetweenChanges || !readBatch(batch.bytes).continues
       replica.apply([batch])
@@ -74,9 +85,6 @@ async function replay(
       if (isWhole) milestones.remember({ position: batch.position, previous: last.id, offset: state.offset })
       return engine.fold(state, splitRecords(records, offset - state.offset)[0], replica.folded.last)
     }
-    if (signal?.aborted) return undefined
-    await replica.spill()
-    await afterOthers()
   }
   return undefined
 }

@@ -17,6 +17,8 @@ export interface RecordSource {
 export interface PastRecords {
   /** The offset before the first of them. */
   readonly after: number
+  /** The offset after the last. */
+  readonly until: number
   readonly now: number
   readonly records: Uint8Array
 }
@@ -42,7 +44,12 @@ export async function* readRecords(
       offset += engine.countRecords(change.records)
       if (offset <= reached) continue
       const [wanted] = offset > until ? splitRecords(change.records, until - first) : [change.records]
-      yield { after: reached, now: change.now, records: splitRecords(wanted, reached - first)[1] }
+      yield {
+        after: reached,
+        until: Math.min(offset, until),
+        now: change.now,
+        records: splitRecords(wanted, reached - first)[1],
+      }
       reached = offset
       if (reached >= until) return
     }

@@ -1,6 +1,6 @@
 import { isInstance, NewestValue } from '@quorate/base'
 import type { ChangesOptions } from './change.ts'
-import type { ChangeFeed } from './change-feed.ts'
+import type { ChangeFeed, SharedStart } from './change-feed.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { StoreError } from '../../errors.ts'
 import type { State } from '../../state-machine/image/state.ts'
@@ -31,6 +31,7 @@ export class ReaderChain<D extends Definition> implements Following {
   ) {
     const own = this.#stop.signal
     const signal = given === undefined ? own : AbortSignal.any([given, own])
+    const shared: SharedStart = {}
     this.#readers = checked(readers).map(
       ({ name, read, startsSlowly }) =>
         new ChainedReader({
@@ -44,13 +45,17 @@ export class ReaderChain<D extends Definition> implements Following {
           ended: feed.ended,
           start: feed.resume(after),
           read: async (last, newest) => {
-            const pending = feed.next(last, newest, { signal, readLog })
+            const pending = feed.next(last, newest, { signal, readLog }, shared)
             const { change, state } = isInstance(pending, Promise) ? await pending : pending
             signal.throwIfAborted()
             await read(change, { signal })
             return state
           },
-          onDealt: () => this.#offset.set(Math.min(...this.#readers.map(({ offset }) => offset))),
+          onDealt: () => {
+            const reached = Math.min(...this.#readers.map(({ offset }) => offset))
+            if (reached >= 0) shared.state = undefined
+            this.#offset.set(reached)
+          },
           onFailure: (offset, error) => onFailure(name, offset, error),
         }),
     )

@@ -69,6 +69,11 @@ export class Steps {
     return step?.offset === offset ? step.state : undefined
   }
 
+  /** The newest kept state at or before `offset`. */
+  before(offset: number): State | undefined {
+    return this.#steps[this.#firstBehind(offset) - 1]?.state
+  }
+
   /** What was folded from `offset` to `end`, where steps end, batch by batch; undefined if not all of it is kept. */
   recordsBetween(offset: number, end: number): Uint8Array[] | undefined {
     if (this.#steps[this.#firstBehind(offset - 1)]?.offset !== offset) return undefined

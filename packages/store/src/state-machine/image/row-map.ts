@@ -22,6 +22,9 @@ interface Postponed {
   built?: IndexedRows
 }
 
+/** Few, because a row may be a large document. */
+const rowsPerStep = 256
+
 /** The rows of a table on the heap, with their indexes. */
 export class RowMap extends TableRows {
   readonly #layout: Layout
@@ -79,6 +82,26 @@ export class RowMap extends TableRows {
     if (postponed === undefined) return
     yield* this.#build(postponed)
     postponed.built = { rows: this.#rows, indexes: this.#indexes }
+  }
+
+  /** The same rows as a version of `other`, built in short steps. Returns this map if over a quarter of its rows differ. */
+  *derivedFrom(other: RowMap): Generator<void, RowMap, undefined> {
+    const maxChanges = this.size / 4
+    const changes: RowChange<Key, AnyRow>[] = []
+    let work = 0
+    if (Math.abs(other.size - this.size) > maxChanges) return this
+    // Equal rows are compared here, because a long run of them would not yield.
+    for (const change of differences(other.#rows, this.#rows, Object.is)) {
+      if (!isSame(change.before, change.after) && changes.push(change) > maxChanges) return this
+      if (++work % rowsPerStep === 0) yield
+    }
+    const owner = {}
+    let derived = new RowMap(this.#layout, other.#rows, other.#indexes, other.#postponed && {})
+    for (const { key, after } of changes) {
+      derived = after === undefined ? derived.delete(key, owner) : derived.set(key, after, owner)
+      if (++work % rowsPerStep === 0) yield
+    }
+    return derived
   }
 
   override since(older: TableRows): Iterable<RowChange<Key, AnyRow>> {
