@@ -57,6 +57,7 @@ const [part, secondPart] = (['transactions', 'growth'] as const).filter((option)
 if (part !== undefined && (name !== 'kafka' || values.plot || secondPart !== undefined))
   fail(`--${part} selects rows of the benchmark "kafka", and cannot be used with --plot or another selection`)
 const withRelease = [
+  'bursts',
   'event-store',
   'instructions',
   'kafka',
@@ -79,6 +80,11 @@ if (name === 'distance') {
   const { parts } = await import('./headline.ts')
   if (!parts.includes(values.only ?? ''))
     fail(`the benchmark "headline" needs --only with one of: ${parts.join(', ')}`)
+} else if (name === 'bursts') {
+  const parts = Object.keys((await import('./bursts.ts')).parts)
+  if (values.only !== undefined && !parts.includes(values.only))
+    fail(`--only takes a part of the benchmark "bursts": ${parts.join(', ')}`)
+  if (values.only === 'small' && values.release === undefined) fail('--only small needs --release')
 } else if (name === 'kafka' && values.only !== undefined) {
   if (values.release === undefined || !['100', '1024'].includes(values.only))
     fail('--only takes a record size of 100 or 1024 bytes, of the benchmark "kafka" with --release')

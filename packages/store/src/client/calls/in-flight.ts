@@ -33,7 +33,11 @@ export class InFlight<Item extends Ending> {
     item.isOver = true
     this.#over += 1
     // As many go as stay, so that each costs the same however many there are.
-    if (this.#over < 32 || this.#over * 2 < this.#items.length) return
+    if (this.#over >= 32 && this.#over * 2 >= this.#items.length) this.compact()
+  }
+
+  /** Releases the items that are over. */
+  compact(): void {
     this.#items = this.#items.filter(({ isOver }) => !isOver)
     this.#over = 0
     this.#oldest = 0

@@ -16,6 +16,8 @@ import { SentResults } from './sent-results.ts'
 const detach = (shared: SharedReply): SharedReply => shared.detach()
 /** The deferred commands of all sessions, as a multiple of `maxPendingCommands`. */
 const deferredShare = 4
+/** The results of ended commands that the list of pending ones may still retain. */
+const maxEndedBytes = 4_194_304
 
 /** The commands that a leader has taken in its term. It admits each once, within a limit, and sends its reply. */
 export class PendingCommands {
@@ -24,6 +26,7 @@ export class PendingCommands {
   /** For retried commands. The log has no result for a command that wrote nothing. */
   readonly #replies = new Sessions<SharedReply>()
   readonly #waiting = new InFlight<PendingCommand>()
+  #endedBytes = 0
   #isClosed = false
 
   constructor(
@@ -36,7 +39,12 @@ export class PendingCommands {
       clock: options.clock,
       resume,
       abandon: (waiting) => this.reply(waiting, notLeader),
-      onLeft: (result) => sent.add(result),
+      onLeft: (result) => {
+        sent.add(result)
+        if ((this.#endedBytes += result.bytes) < maxEndedBytes) return
+        this.#endedBytes = 0
+        this.#waiting.compact()
+      },
     })
   }
 

@@ -15,6 +15,8 @@ export class ChangePages {
   readonly #out = new ByteWriter(256)
   /** Appends to `#out`, and yields the work that it has done. */
   readonly #steps: Iterator<number>
+  /** The bytes of the last page. `#out` may have one row after them. */
+  #pageBytes = 0
 
   /** @param changed - contains the selected keys that have changed, oldest first; undefined for a reset */
   constructor(state: State, selection: RowSelection, changed: readonly Iterable<ChangedKey>[] | undefined) {
@@ -28,13 +30,17 @@ export class ChangePages {
     const out = this.#out
     let work = 0
     let hasMore = true
-    out.length = 0
-    while (hasMore && work < workPerPage && out.length < Math.min(maxBytes, maxPageBytes)) {
+    out.bytes.copyWithin(0, this.#pageBytes, out.length)
+    let end = (out.length -= this.#pageBytes)
+    // It looks one row ahead. A single large row would otherwise need a pin for an empty last page, and few clients get one.
+    while (hasMore && work < workPerPage && end === out.length) {
       const step = this.#steps.next()
       if (step.done === true) hasMore = false
       else work += step.value
+      if (end < Math.min(maxBytes, maxPageBytes)) end = out.length
     }
-    return { offset: this.offset, isReset: this.#isReset, hasMore, records: out.written(), work }
+    this.#pageBytes = end
+    return { offset: this.offset, isReset: this.#isReset, hasMore, records: out.bytes.subarray(0, end), work }
   }
 }
 
