@@ -1,4 +1,5 @@
 import { isInstance, type NewestValue } from '@quorate/base'
+import { DiskState } from '../../disk-tables/disk-state.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import type { State } from '../../state-machine/image/state.ts'
@@ -115,8 +116,11 @@ export class ChangeFeed<D extends Definition> {
     const { engine, steps, newestErased } = this.#options
     const { kept, refolded, rebuilt, none } = this.#queues
     const from = known ?? start?.state ?? this.#keptBefore(after)
+    const recent = known && steps.recordsBetween(after, newest.offset)
+    const isWhole = recent !== undefined && DiskState.of(engine, known!)?.isScratch !== true
     let found =
-      from && (await (this.#states.has(from) ? refolded : kept).read({ after, newest, from }, signal))
+      from &&
+      (await (this.#states.has(from) ? refolded : kept).read({ after, newest, from, isWhole }, signal))
     if (known === undefined) {
       found ??= await rebuilt.read({ after, newest }, signal)
       // The rows of a table that waits for its migration cannot be compared.
@@ -126,7 +130,6 @@ export class ChangeFeed<D extends Definition> {
     }
     if (found === undefined) return this.#change(known, newest, undefined)
     // The log may have been compacted beyond what memory still has.
-    const recent = known && !found.written ? steps.recordsBetween(after, newest.offset) : undefined
     const written = found.written ?? (recent && (() => recent))
     return this.#change(
       found.before,

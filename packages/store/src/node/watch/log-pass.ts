@@ -11,6 +11,8 @@ export interface Wanted {
   readonly newest: State
   /** A state at or before `after`, if one is known. */
   readonly from?: State | undefined
+  /** The node still has these records in memory, so they are few enough for one change. */
+  readonly isWhole?: boolean
 }
 
 /** The contents of one change. */
@@ -96,7 +98,7 @@ export class LogPass {
         if (end === this.#ahead[0]?.after) await this.#begin()
       }
       if (this.#bytes - (this.begun[0]?.bytes ?? Infinity) >= maxBytes)
-        await this.#end(({ bytes }) => this.#bytes - bytes >= maxBytes)
+        await this.#end(({ wanted, bytes }) => wanted.isWhole !== true && this.#bytes - bytes >= maxBytes)
       if (this.#bytes - yieldedAt >= bytesPerTurn) {
         yieldedAt = this.#bytes
         await this.#rest()

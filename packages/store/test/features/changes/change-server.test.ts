@@ -302,3 +302,13 @@ t.test('a where needs as many migrations in the client as in the node, which ver
   t.same(decodeChangesRequest(fixture), open(1))
   t.equal(encodeChangesRequest(open())[0], 1)
 })
+
+t.test('a change that ends with a large row needs no further page, and so no pin', async (t) => {
+  const { commit, open } = setUp({ maxPins: 1 })
+  const note = 'x'.repeat(300_000)
+  commit([set('a', 0, note), ...many('b', 2, note)])
+  const pinned = await open(['b'])
+  t.match(pinned.first, { hasMore: true, rows: { length: 1 } })
+  t.equal((await open(['a'])).first.hasMore, false)
+  t.match(await pinned.poll(), { hasMore: false, rows: [set('b', 1, note)] })
+})

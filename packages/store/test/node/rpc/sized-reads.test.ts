@@ -19,6 +19,7 @@ import {
 import { answerRead, decodeRead, encodeRead } from '../../../src/protocol/messages/read-message.ts'
 import { decodeSlice, encodeRest, encodeSlice, withSize } from '../../../src/protocol/messages/sized-read.ts'
 import type { Reply } from '../../../src/protocol/reply.ts'
+import type { ReturnPath } from '../../../src/protocol/return-path.ts'
 
 const page = encodeRead({ command: '.events', input: Uint8Array.of(7) })
 const answered = (bytes: number): Reply => ({
@@ -189,4 +190,17 @@ t.test('only version 1 of Execute names the store, because an earlier release wo
   })
   t.same(written, [Buffer.from('\0\x05store\x83', 'latin1'), fixture])
   t.same(codecs[1]!.read(fixture), request)
+})
+
+t.test('a burst of large responses displaces none that is half fetched', async (t) => {
+  const reads = new SizedReads({ clock: manualClock(), random: seededRandom(1) })
+  const reply = answered(15_000_000)
+  const ask = async (message: Uint8Array) =>
+    decodeSlice(
+      await reads.answer(withSize(message, 2_048), undefined, 2 ** 24, () => reply, {} as ReturnPath),
+    )!
+  const first = await ask(page)
+  for (let count = 0; count < 7; count++) await ask(page)
+  t.equal((await ask(page)).bytes.length, first.totalBytes)
+  t.equal((await ask(encodeRest(first.id, 2_048))).totalBytes, first.totalBytes)
 })

@@ -1,0 +1,84 @@
+// Virtual time.
+import { sleep, systemClock } from '@quorate/base'
+import t, { type Test } from 'tap'
+import { z } from 'zod'
+import { nodeOf } from '../../../src/api/node-of.ts'
+import { command, openStore, table } from '../../../src/index.ts'
+import { decodeReplies, encodeRequests } from '../../../src/protocol/messages/command-messages.ts'
+import { range } from '../../support/ledger.ts'
+
+const rows = table(1, { id: z.int() }, { key: 'id' })
+const large = new Uint8Array(1_000_000)
+
+/** A leader, and the messages of callers that acknowledge nothing unless they are told to. */
+async function setUp(t: Test, maxPendingCommands = 1_000) {
+  const executed: number[] = []
+  const writing = new Set<number>()
+  const get = command({ rows }, rows.fields, (tx, { id }) => {
+    executed.push(id)
+    if (writing.has(id)) tx.rows.set({ id })
+    return large
+  })
+  const store = await openStore({ rows, get }, { path: t.testdir(), maxPendingCommands })
+  t.teardown(() => store.close())
+  await store.execute.get({ id: -1 })
+  executed.length = 0
+  const node = nodeOf(store, 'test')
+  const ask = async (session: number, ids: readonly number[], acknowledged = 0) => {
+    const requests = ids.map((id) => ({
+      term: node.leadership!.term,
+      session: { id: session, bornAt: 0 },
+      sequence: id,
+      acknowledged,
+      command: 'get',
+      input: node.parts.engine.encodeInput('get', { id }),
+    }))
+    const replies = decodeReplies(await node.answer(encodeRequests(requests), undefined))
+    return replies.map((reply) => (reply.kind === 'failed' ? reply.code : reply.kind))
+  }
+  const collect = async (session: number, ids: readonly number[], acknowledges = false): Promise<void> => {
+    for (let left = ids; left.length > 0;) {
+      const kinds = await ask(session, left, acknowledges ? left[0] : 0)
+      left = left.filter((_, index) => kinds[index] === 'pending')
+    }
+  }
+  return { store, executed, writing, ask, collect }
+}
+
+t.test('callers that collect nothing take limited room, and lock out no other', async (t) => {
+  const { executed, ask } = await setUp(t, 200)
+  for (const session of [1, 2, 3]) await ask(session, range(0, 200))
+  await sleep(systemClock, 1_000)
+  t.ok(executed.length < 100, `${executed.length} of 600 were executed`)
+  t.same(await ask(4, [0]), ['answered'])
+})
+
+for (const how of ['acknowledges them', 'is silent for a minute'])
+  t.test(`the deferred commands of a caller that ${how} are not executed`, async (t) => {
+    const { executed, ask } = await setUp(t)
+    await ask(1, range(0, 100))
+    await sleep(systemClock, 61_000)
+    executed.length = 0
+    if (how !== 'acknowledges them') await ask(2, [100])
+    t.same(await ask(1, [100], how === 'acknowledges them' ? 100 : 0), ['answered'])
+    t.same(new Set(executed), new Set([100]))
+  })
+
+t.test('a committed command keeps its result, and one whose result was released never writes', async (t) => {
+  const { store, executed, writing, ask, collect } = await setUp(t)
+  writing.add(0)
+  await collect(1, range(0, 80))
+  t.same(executed.splice(0), range(0, 80))
+  writing.add(2)
+  const again = [await ask(1, [0]), await ask(1, [1]), await ask(1, [2]), await ask(1, [79])]
+  t.same(again.flat(), ['answered', 'answered', 'STORE_OVERLOADED', 'answered'])
+  t.same(executed, [1, 2])
+  t.same([...store.image.rows], [{ id: 0 }])
+})
+
+t.test('the acknowledgements during a burst of writes reach the log', async (t) => {
+  const { writing, ask, collect } = await setUp(t)
+  for (const id of range(0, 60)) writing.add(id)
+  await collect(1, range(0, 60), true)
+  t.same([await ask(1, [0]), await ask(1, [59])], [['not-leader'], ['answered']])
+})
