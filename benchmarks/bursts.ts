@@ -135,8 +135,8 @@ async function* small({ release, runs }: BenchmarkOptions): AsyncGenerator<Row> 
       const rows: Row[] = []
       for (const kind of ['read', 'execute'] as const)
         for (const [atOnce, calls] of [
-          [1, 4_000],
-          [500, 30_000],
+          [1, 3_000],
+          [500, 50_000],
         ] as const) {
           const costOn = async ({ clients, measure }: typeof ours): Promise<number> =>
             (1_000 * (await measure(() => clients.call('small', { kind, calls, atOnce }))).cpuMs) / calls
@@ -162,8 +162,8 @@ export const parts: Readonly<Record<string, Benchmark>> = {
       { kind: 'read', calls: 1_000, bytes: 1_000_000, clients: 100 },
       { kind: 'execute', calls: 3_000, bytes: 100_000 },
       { kind: 'execute', calls: 1_000, bytes: 1_000_000 },
-      { kind: 'write', calls: 3_000, bytes: 100_000 },
     ])
+    yield* await large([{ kind: 'write', calls: 1_000, bytes: 100_000 }])
   },
   async *polls() {
     yield* await large(

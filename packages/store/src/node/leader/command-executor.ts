@@ -48,6 +48,9 @@ import { maxStepsInFlight, PendingCommand } from './pending-command.ts'
 import { PendingCommands } from './pending-commands.ts'
 import type { ResultWindows } from './result-windows.ts'
 
+/** The result of a write counts this many times. It is also replicated and kept in snapshots, and other writes commit after it. */
+const writtenWeight = 4
+
 /**
  * Executes commands on the leader for one term. Each runs on the latest state, including uncommitted writes, and its records
  * are appended to the log. The response is held until they are committed.
@@ -245,7 +248,8 @@ export class CommandExecutor {
       const hasReceipt = calls?.executed(waiting, decision, batch, () => this.#records.written(start))
       waiting.unsettled += 1
       waiting.outcome = again ? undefined : new Answer(answer, state.offset)
-      if (answer.length >= largeResultBytes && !again) this.#countResult(waiting, answer.length)
+      if (answer.length >= largeResultBytes && !again)
+        this.#countResult(waiting, (writes ? writtenWeight : 1) * answer.length)
       waiting.hasRun = true
       if (again) this.#scheduleStep(waiting)
       if (count === 0 && hasReceipt !== true) {

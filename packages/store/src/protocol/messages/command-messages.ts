@@ -19,6 +19,8 @@ const withErase = '.erase'
 const withRemove = '.remove'
 const wrappers: ReadonlySet<string> = new Set([withOptions, withErase, withRemove])
 const scratch = new ByteWriter()
+const smallBytes = 4_096
+const small = new ByteWriter(smallBytes)
 /** The place of a kind is its number on the wire. */
 const kinds = ['answered', 'failed', 'not-leader', 'outcome-unknown', 'session-expired', 'pending'] as const
 
@@ -90,8 +92,12 @@ export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
 /** Packs one reply a command, in their order. */
 export function encodeReplies(replies: readonly BundledReply[], isWithTimes = false): Uint8Array {
   let bytes = 256
-  for (const reply of replies) bytes += reply.kind === 'answered' ? reply.answer.length + 24 : 1
-  const out = new ByteWriter(bytes)
+  for (const reply of replies)
+    if (reply.kind === 'answered') bytes += reply.answer.length + (isWithTimes ? 24 : 12)
+    else bytes += reply.kind === 'failed' ? reply.message.length : 1
+  // Memory of its own costs a small response more than a copy does.
+  const out = bytes <= smallBytes ? small : new ByteWriter(bytes)
+  out.length = 0
   writeVarint(out, isWithTimes ? versions.timed : versions.plain)
   for (const reply of replies) {
     writeVarint(out, kinds.indexOf(reply.kind))
@@ -104,7 +110,7 @@ export function encodeReplies(replies: readonly BundledReply[], isWithTimes = fa
     if (reply.kind === 'failed')
       for (const text of [reply.code, reply.message]) writeBytes(out, Buffer.from(text))
   }
-  return out.written()
+  return out === small ? out.copy() : out.written()
 }
 
 /** @throws RangeError */
