@@ -54,8 +54,7 @@ async function firstText(events: AsyncIterable<{ readonly data: object }>): Prom
 /** What a client does after a restart. Each returns the number of rows or events that it has seen. */
 const firstCalls = {
   events: (client: Client) => countOf(client.events({ tags: ['notes'] })),
-  subscribe: (client: Client, size: number) =>
-    countOf(client.subscribe({ tags: ['notes'] }, { after: 0 }), size),
+  subscribe: (client: Client, size: number) => countOf(client.subscribe({ tags: ['notes'], after: 0 }), size),
   'an entity in a command': (client: Client) => client.execute.countNotes({ stream: 'notes' }),
   async 'client.changes'(client: Client) {
     for await (const { rows } of client.changes({ tables: ['items'] })) return [...rows.items].length

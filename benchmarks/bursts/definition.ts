@@ -26,18 +26,14 @@ export function definitionOn(storage: Storage) {
     blobs,
     Noted,
     workers,
-    fill: command({ items }, { ...span, version: z.int() }, (tx, { from, count, step, version }) => {
+    setItems: command({ items }, { ...span, version: z.int() }, (tx, { from, count, step, version }) => {
       for (const index of upTo(count))
         tx.items.set({ id: from + index * step, owner: `owner-${index}`, version })
     }),
     remove: command({ items }, span, (tx, { from, count }) => {
       for (const index of upTo(count)) tx.items.delete(from + index)
     }),
-    put: command(
-      { blobs },
-      ofBlob,
-      (tx, { id, bytes }) => void tx.blobs.set({ id, text: 'x'.repeat(bytes) }),
-    ),
+    put: command({ blobs }, ofBlob, (tx, { id, bytes }) => tx.blobs.set({ id, text: 'x'.repeat(bytes) })),
     get: command({ blobs }, { id: z.string() }, (tx, { id }) => tx.blobs.get(id)?.text),
     touch: command({ blobs }, { id: z.string() }, (tx, { id }, at) => {
       tx.blobs.set({ id: 'touched', text: String(at.offset) })

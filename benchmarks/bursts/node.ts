@@ -53,7 +53,12 @@ const operations = {
     step?: number
   }): Promise<number> {
     for (let done = 0; done < rows; done += perCommand)
-      await store.execute.fill({ from: done * step, count: Math.min(perCommand, rows - done), step, version })
+      await store.execute.setItems({
+        from: done * step,
+        count: Math.min(perCommand, rows - done),
+        step,
+        version,
+      })
     return store.offset
   },
 
@@ -71,7 +76,7 @@ const operations = {
       calls.push(store.execute.remove({ from, count: perCommand }))
       await setImmediate()
     }
-    await Promise.all([...calls, store.execute.fill({ from: -1, count: 1, version: 1 })])
+    await Promise.all([...calls, store.execute.setItems({ from: -1, count: 1, version: 1 })])
   },
 
   /** Each subscriber resumes one record after the previous one, reads its rows, and keeps its change until all have theirs. */
@@ -79,10 +84,8 @@ const operations = {
     const { subscribers, after, rows, apartMs = 0 } = given
     const resume = async (index: number): Promise<unknown> => {
       if (apartMs > 0) await setTimeout(index * apartMs)
-      const { value: change } = await store
-        .changes({ after: after + index })
-        [Symbol.asyncIterator]()
-        .next()
+      const changes = store.changes({ after: after + index })
+      const { value: change } = await changes[Symbol.asyncIterator]().next()
       assert.deepEqual([change.reset, [...change.rows.items].length], [false, rows - index])
       return change
     }
@@ -97,7 +100,7 @@ const operations = {
 
   /** Displaces the earlier states that the node keeps, so that a subscriber needs a rebuild. */
   forget: (): Promise<void> => store.execute.put({ id: 'filler', bytes: 70_000 }),
-  snapshot: async (): Promise<void> => void (await store.snapshot()),
+  snapshot: (): Promise<void> => store.snapshot(),
   close: (): Promise<void> => store.close(),
 }
 

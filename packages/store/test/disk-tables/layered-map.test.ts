@@ -15,7 +15,7 @@ t.test(
     // Any use of a version may move it to the new base.
     t.ok(versions[0]!.unsavedBytes > 0)
     const reads = t.capture(base, 'get', base.get.bind(base))
-    const found = versions.slice(1).map((version, id) => [...version.since(versions[id]!, 2)])
+    const found = versions.slice(1).map((version, id) => Array.from(version.since(versions[id]!, 2)))
     t.same(
       found,
       found.map((_, id) => [[keyIn(1, [id]), tombstone, 'row']]),

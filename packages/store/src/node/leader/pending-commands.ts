@@ -58,8 +58,10 @@ export class PendingCommands {
     const { session, sequence, acknowledged } = request
     if (!this.results.isEmpty) this.results.asked(request)
     const known = this.#replies.recall(session, sequence)
-    if (known.kind === 'answered' && !known.answer.isReleased)
-      return void known.answer.join(recipient, bundle)
+    if (known.kind === 'answered' && !known.answer.isReleased) {
+      known.answer.join(recipient, bundle)
+      return undefined
+    }
     if (known.kind !== 'new' && known.kind !== 'answered') {
       recipient.resolve(known.kind === 'acknowledged' ? notLeader : { kind: 'session-expired', offset })
       return undefined

@@ -103,14 +103,14 @@ t.test('elections, replication, heartbeats and small results need no room', asyn
     count: () => undefined,
     allowBacklog: () => undefined,
     wait<Result>(build: () => Result | Promise<Result>): Promise<Result> {
-      this.waitingAtListener += 1
+      gate.waitingAtListener += 1
       return room.promise.then(build)
     },
   } satisfies ResponseGate
   const plain = tcp()
   const listen: Transport['listen'] = (address, handler) =>
     plain.listen(address, (frame, { peer, signal }) =>
-      handler(frame, { peer: { ...peer, ...{ [responseGate]: gate } }, signal }),
+      handler(frame, { peer: Object.defineProperty({ ...peer }, responseGate, { value: gate }), signal }),
     )
   const { nodes, client } = await setUp(t, { ...plain, listen }, 2)
   for (const caller of [...nodes, client]) await caller.execute.put({ id: 1, bytes: 100_000 })
