@@ -74,7 +74,7 @@ const firstCalls = {
   },
 }
 
-export type FirstCall = keyof typeof firstCalls
+type FirstCall = keyof typeof firstCalls
 
 const operations = {
   async burst({ kind, calls, bytes, clients = 1 }: Burst): Promise<void> {

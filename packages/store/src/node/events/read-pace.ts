@@ -17,12 +17,17 @@ export class ReadPace {
   /** For the waits of these readers. */
   readonly timers: Pick<Clock, 'setTimer'>
   readonly #isFull: () => boolean
+  readonly #outer: ReadPace | undefined
   readonly #queue: (() => void)[] = []
   #state: 'free' | 'busy' | 'full' = 'free'
   #work = 0
 
-  /** @param isFull - whether the pages that were read must be taken first. Call {@link resume} when they were */
-  constructor(timers: Pick<Clock, 'setTimer'>, isFull: () => boolean = () => false) {
+  /**
+   * @param isFull - whether the pages that were read must be taken first. Call {@link resume} when they were
+   * @param outer - paces this group together with others
+   */
+  constructor(timers: Pick<Clock, 'setTimer'>, isFull: () => boolean = () => false, outer?: ReadPace) {
+    this.#outer = outer
     this.timers = timers
     this.#isFull = isFull
   }
@@ -30,6 +35,8 @@ export class ReadPace {
   /** Waits for the reader's turn, and for room on its connection, if it must. Unless that fails, the reader then calls {@link leave}. */
   enter(path?: ReturnPath): Promise<void> | undefined {
     const turn = this.#enter()
+    const outer = this.#outer
+    if (outer !== undefined) return turn === undefined ? outer.enter() : turn.then(() => outer.enter())
     return path !== undefined && (turn !== undefined || path.gate.isBlocked)
       ? this.#withRoom(turn, path)
       : turn
@@ -54,6 +61,7 @@ export class ReadPace {
 
   /** Ends a turn in which `entries` were read. @param rows - the rows of tables that were read, which have `rowBytes` */
   leave(entries: readonly HistoryEntry[] = [], rows = 0, rowBytes = 0): void {
+    this.#outer?.leave(entries, rows, rowBytes)
     this.#work += workPerSearch + rows + rowBytes / bytesPerWork
     for (const entry of entries)
       this.#work += 1 + ('record' in entry ? entry.record.length / bytesPerWork : 0)

@@ -47,10 +47,13 @@ export class SubscriptionSessions {
   readonly #options: SubscriptionSessionsOptions
   readonly #sessions = new Map<string, Session>()
   readonly #room: Room
+  /** Otherwise each session would read a page in the same turn of the event loop. */
+  readonly #pace: ReadPace
   #isClosed = false
 
   constructor(options: SubscriptionSessionsOptions) {
     this.#options = options
+    this.#pace = new ReadPace(options.clock)
     this.#room = { bytes: options.maxBytes ?? 268_435_456 }
   }
 
@@ -67,7 +70,7 @@ export class SubscriptionSessions {
     const key = `${id} ${asker?.remoteAddress} ${asker?.principal}`
     if (request.session !== 0) return this.#sessions.get(key)?.handle(request, serve, maxBytes) ?? noSession
     if (this.#isClosed || this.#room.bytes < overheadBytes || this.#sessions.has(key)) return noSession
-    const session = new Session(id, clock, this.#room, () => this.#sessions.delete(key))
+    const session = new Session(id, clock, this.#room, this.#pace, () => this.#sessions.delete(key))
     this.#sessions.set(key, session)
     return session.handle(request, serve, maxBytes)
   }
@@ -102,12 +105,12 @@ class Session {
   /** What the next poll gets, because this node cannot serve. */
   #failure: Promise<Reply> | undefined
 
-  constructor(id: number, clock: Clock, room: Room, onEnd: () => void) {
+  constructor(id: number, clock: Clock, room: Room, pace: ReadPace, onEnd: () => void) {
     this.#id = id
     this.#clock = clock
     this.#room = room
     this.#onEnd = onEnd
-    this.#pace = new ReadPace(new Renewals(clock), () => this.#readyBytes >= responseBytes)
+    this.#pace = new ReadPace(new Renewals(clock), () => this.#readyBytes >= responseBytes, pace)
     this.#timer = new EarliestTimer(clock, () => this.#onTimer())
     room.bytes -= overheadBytes
     this.#dueIn(abandonedMs)
