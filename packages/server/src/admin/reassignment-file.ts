@@ -11,7 +11,7 @@ const partition = z.object({
 })
 
 /** The format of `kafka-reassign-partitions.sh --reassignment-json-file`. `log_dirs` is ignored. */
-const schema = z.object({ version: z.literal(1).default(1), partitions: z.array(z.unknown()).min(1) })
+const schema = z.object({ version: z.literal(1).default(1), partitions: z.array(z.unknown()) })
 
 /** The target replicas of a partition. */
 export type WantedReplicas = z.output<typeof partition>

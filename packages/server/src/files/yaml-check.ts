@@ -21,7 +21,7 @@ export function checkValue<Schema extends z.ZodType>(
     result = schema.safeParse(data)
   }
   if (result.success) return { data: result.data }
-  const { issues } = result.error
+  const issues = result.error.issues.flatMap(withinUnion)
   // A misspelt key also causes a missing one, and only the misspelling tells the user what to do.
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]!
   if (issue.code !== 'unrecognized_keys') return invalidValue(value, issue, prefix)
@@ -47,6 +47,14 @@ export function offsetAt(root: YamlValue, path: Path): number {
     ;({ offset, value } = child)
   }
   return offset
+}
+
+/** A union reports only "invalid input", even if the fault is in one key of a map. */
+function withinUnion(issue: Issue): Issue[] {
+  if (issue.code !== 'invalid_union') return [issue]
+  const ofMap = issue.errors.find((issues) => issues.some(({ path }) => typeof path[0] === 'string'))
+  if (ofMap === undefined) return [issue]
+  return Array.from(ofMap, (inner) => ({ ...inner, path: [...issue.path, ...inner.path] }))
 }
 
 function valueAt(root: YamlValue, path: Path): YamlValue | undefined {
@@ -86,6 +94,7 @@ function withTexts(root: YamlValue, issues: readonly Issue[]): unknown {
 function keysAt(schema: unknown, path: Path): readonly string[] {
   if (schema instanceof z.ZodOptional || schema instanceof z.ZodDefault) return keysAt(schema.unwrap(), path)
   if (schema instanceof z.ZodPipe) return keysAt(schema.out, path)
+  if (schema instanceof z.ZodUnion) return schema.options.flatMap((option) => keysAt(option, path))
   if (schema instanceof z.ZodArray) return keysAt(schema.element, path.slice(1))
   if (!(schema instanceof z.ZodObject)) return []
   return path.length === 0 ? Object.keys(schema.shape) : keysAt(schema.shape[String(path[0])], path.slice(1))

@@ -78,7 +78,7 @@ t.test('a file says where it is wrong', async (t) => {
   for (const [text, why] of [
     ['{', /^x:1: /],
     ['{}', /partitions/],
-    [JSON.stringify({ partitions: [] }), /partitions/],
+    [JSON.stringify({ partitions: [] }), /lists no partitions/],
     [JSON.stringify({ version: 2, partitions: [partition] }), /version/],
     [JSON.stringify({ partitions: [{ ...partition, replicas: ['1'] }] }), /partitions\.0\.replicas/],
     [JSON.stringify({ partitions: [partition, partition] }), /orders-0 is listed twice/],

@@ -57,6 +57,16 @@ const refusals: readonly {
     message: /^node\.yaml:7: unknown key "listener\.adverts"/,
   },
   {
+    what: 'an invalid value in a map that may also be a boolean',
+    text: `${good}balancer:\n  replaceAfterMs: 5m\n`,
+    message: /^node\.yaml:11: "balancer\.replaceAfterMs": expected number/,
+  },
+  {
+    what: 'a misspelt key in a map that may also be a boolean',
+    text: `${good}balancer:\n  replaceAfter: 60000\n`,
+    message: /did you mean "replaceAfterMs"/,
+  },
+  {
     what: 'a misspelt required key',
     text: good.replace('nodeId', 'nodeID'),
     message: /^node\.yaml:1: unknown key "nodeID"; did you mean "nodeId"\?$/,
