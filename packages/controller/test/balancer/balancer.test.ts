@@ -70,6 +70,22 @@ t.test('while over a third are silent, only unregistered brokers are replaced', 
   )
 })
 
+t.test('brokers that return from an outage one by one get the delay again', async (t) => {
+  const cluster = evenCluster(6, 4)
+  for (const id of range(3)) cluster.stop(id)
+  cluster.tick(replaceAfterMs)
+  cluster.tick(2 * overdueMs)
+  for (const id of range(2)) {
+    cluster.start(id)
+    cluster.settle()
+    cluster.tick(replaceAfterMs / 4)
+    t.match([cluster.changes, cluster.status], [0, { state: 'idle', message: 'waiting for broker' }])
+  }
+  cluster.tick(replaceAfterMs / 2)
+  cluster.settle()
+  t.equal(cluster.replicasOn(3), 0)
+})
+
 t.test('a pause and an exemption outlast a failover', async (t) => {
   const cluster = evenCluster(4)
   cluster.run('alterBalancer', { paused: true, topics: [{ name: 'b', exempt: true }] })

@@ -16,6 +16,8 @@ export class Absences {
   readonly #options: BalancerOptions
   readonly #unheard = new Durations<number>()
   readonly #away = new Durations<number>()
+  #lostInOutage: readonly number[] = []
+  #graceEndMs = 0
 
   constructor(options: BalancerOptions) {
     this.#options = options
@@ -26,8 +28,16 @@ export class Absences {
     const lost = this.#lostAmong(tx, fenced, up)
     // So many at once suggest an outage, and the others may lack the room for their replicas.
     const isOutage = fenced.length * 3 > tx.brokers.size
-    const roles = rolesOf(tx, lost).map((broker) => (isOutage && broker.isLeaving ? kept(broker) : broker))
-    const away = roles.filter(({ role }) => role === 'away').map(({ brokerId }) => brokerId)
+    // Brokers return from an outage one by one, and the last third must not be replaced meanwhile.
+    if (this.#lostInOutage.some((id) => tx.brokers.has(id) && !lost.includes(id)))
+      this.#graceEndMs = up + this.#options.replaceAfterMs
+    this.#lostInOutage = isOutage ? lost : []
+    const roles = rolesOf(tx, up < this.#graceEndMs ? [] : lost).map((broker) =>
+      isOutage && broker.isLeaving ? kept(broker) : broker,
+    )
+    const away = roles.flatMap(({ role, brokerId }) =>
+      role === 'away' && !lost.includes(brokerId) ? [brokerId] : [],
+    )
     this.#away.update(away, up)
     const late = away.find((id) => this.#away.of(id) >= this.#options.replaceAfterMs + overdueMs)
     if (isOutage && lost.length > 0)
