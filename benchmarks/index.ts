@@ -121,7 +121,8 @@ for await (const row of benchmark({ ...options, ...selection })) {
 if (!values.json) process.stdout.write(`${formatTable(rows)}\n`)
 if (values.plot) {
   const { publish } = await import('./report/publish.ts')
-  publish(name, `pnpm bench ${process.argv.slice(2).join(' ')}`, rows, name === 'headline' ? only : undefined)
+  const given = process.argv.slice(2).map((word) => (word === values.release ? 'PATH' : word))
+  publish(name, `pnpm bench ${given.join(' ')}`, rows, name === 'headline' ? only : undefined)
 }
 
 function fail(message: string): never {
