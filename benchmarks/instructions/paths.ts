@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import type { Clock } from '@quorate/base'
-import { openStore } from '@quorate/store'
+import { freeAddress } from '@quorate/base/testing'
+import { connectStore, openStore } from '@quorate/store'
 import { memoryNetwork } from '@quorate/transport-memory'
 import { accounts, bookingOf } from '../event-store/accounts.ts'
 import { callsOf, openOrders } from '../event-store/orders/on-quorate.ts'
@@ -92,6 +93,19 @@ async function forwarded({ path, clock }: Place): Promise<Operations> {
   return (index) => follower.execute.book.bind(undefined, bookingOf(index))
 }
 
+async function fromClient(place: Place): Promise<Operations> {
+  const { definition, rowOf } = workloads.orders
+  const peers = { 1: await freeAddress() }
+  await openStore(definition, { ...place, ...patient, id: 1, peers })
+  const { execute } = connectStore(definition, {
+    peers,
+    clock: place.clock,
+    commandTimeoutMs: patient.commandTimeoutMs,
+  })
+  await execute.put(rowOf(0))
+  return (index) => execute.put.bind(undefined, rowOf(index))
+}
+
 /** By the name that `--path` takes. */
 export const paths: Readonly<Record<string, Path>> = {
   append: { row: 'append, 64 callers', callers: 64, sizes: [6_400, 3_200], open: appends },
@@ -121,6 +135,7 @@ export const paths: Readonly<Record<string, Path>> = {
       return (index) => execute.put.bind(undefined, rowOf(index))
     },
   },
+  client: { row: 'the same from a client over TCP', callers: 500, sizes: [15_000, 10_000], open: fromClient },
   stream: {
     row: 'read a stream of 10',
     callers: 1,
