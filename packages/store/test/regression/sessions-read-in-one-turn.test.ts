@@ -1,6 +1,7 @@
 import { afterOthers } from '@quorate/base'
 import { manualClock, seededRandom } from '@quorate/base/testing'
 import t from 'tap'
+import { ReadPace } from '../../src/node/events/read-pace.ts'
 import { type ServePage, SubscriptionSessions } from '../../src/node/events/subscription-sessions.ts'
 import { encodeSessionRequest } from '../../src/protocol/history/subscription-messages.ts'
 
@@ -30,3 +31,31 @@ t.test(
     t.equal(pages, 20)
   },
 )
+
+t.test('the small pages of one process share a turn while others catch up', async (t) => {
+  const clock = manualClock()
+  const outer = new ReadPace(clock)
+  const order: number[] = []
+  const readers = [512, 512, 512, 1].flatMap((rows) => {
+    const pace = new ReadPace(clock, undefined, outer)
+    return Array.from({ length: 20 }, async () => {
+      await pace.enter()
+      order.push(rows)
+      pace.leave([], rows)
+    })
+  })
+  await Promise.all(readers)
+  t.equal(order.lastIndexOf(1), 22)
+})
+
+t.test('a process that does not take its pages gives up its turn', async (t) => {
+  const clock = manualClock()
+  const outer = new ReadPace(clock)
+  let isFull = false
+  const pace = new ReadPace(clock, () => isFull, outer)
+  await pace.enter()
+  void pace.enter()
+  isFull = true
+  pace.leave()
+  t.equal(outer.enter(), undefined)
+})

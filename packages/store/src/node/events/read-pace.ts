@@ -21,6 +21,8 @@ export class ReadPace {
   readonly #queue: (() => void)[] = []
   #state: 'free' | 'busy' | 'full' = 'free'
   #work = 0
+  /** The group keeps its outer turn for {@link workPerTurn}. Otherwise each small page would wait for a large one of every other group. */
+  #hasOuterTurn = false
 
   /**
    * @param isFull - whether the pages that were read must be taken first. Call {@link resume} when they were
@@ -35,8 +37,7 @@ export class ReadPace {
   /** Waits for the reader's turn, and for room on its connection, if it must. Unless that fails, the reader then calls {@link leave}. */
   enter(path?: ReturnPath): Promise<void> | undefined {
     const turn = this.#enter()
-    const outer = this.#outer
-    if (outer !== undefined) return turn === undefined ? outer.enter() : turn.then(() => outer.enter())
+    if (this.#outer !== undefined) return turn?.then(() => this.#enterOuter()) ?? this.#enterOuter()
     return path !== undefined && (turn !== undefined || path.gate.isBlocked)
       ? this.#withRoom(turn, path)
       : turn
@@ -52,6 +53,12 @@ export class ReadPace {
     }
   }
 
+  #enterOuter(): Promise<void> | undefined {
+    if (this.#hasOuterTurn) return undefined
+    this.#hasOuterTurn = true
+    return this.#outer!.enter()
+  }
+
   #enter(): Promise<void> | undefined {
     if (this.#state === 'free') this.#state = this.#isFull() ? 'full' : 'free'
     if (this.#state !== 'free') return new Promise((resolve) => this.#queue.push(resolve))
@@ -61,10 +68,19 @@ export class ReadPace {
 
   /** Ends a turn in which `entries` were read. @param rows - the rows of tables that were read, which have `rowBytes` */
   leave(entries: readonly HistoryEntry[] = [], rows = 0, rowBytes = 0): void {
-    this.#outer?.leave(entries, rows, rowBytes)
-    this.#work += workPerSearch + rows + rowBytes / bytesPerWork
-    for (const entry of entries)
-      this.#work += 1 + ('record' in entry ? entry.record.length / bytesPerWork : 0)
+    let work = workPerSearch + rows + rowBytes / bytesPerWork
+    for (const entry of entries) work += 1 + ('record' in entry ? entry.record.length / bytesPerWork : 0)
+    this.#work += work
+    const outer = this.#outer
+    if (outer !== undefined) {
+      outer.#work += work
+      this.#hasOuterTurn = this.#work < workPerTurn && this.#queue.length > 0 && !this.#isFull()
+      if (!this.#hasOuterTurn) outer.#endTurn()
+    }
+    this.#endTurn()
+  }
+
+  #endTurn(): void {
     if (this.#work < workPerTurn) return this.#next()
     this.#work = 0
     void afterOthers().then(() => this.#next())
