@@ -7,11 +7,13 @@ export class CallContext implements Leading {
   readonly restoredAt: Leading['restoredAt']
   readonly term: Leading['term']
   readonly random: Leading['random']
-  readonly memories: Memories
   readonly others: NonNullable<Leading['others']>
   readonly now: number
   readonly call: NonNullable<Leading['call']>
   readonly entities: Leading['entities']
+  /** The command may have had an effect without writing. */
+  hasUsedMemory = false
+  readonly #memories: Memories
 
   constructor(
     { up, restoredAt, term, random }: CommandExecutorOptions,
@@ -25,10 +27,15 @@ export class CallContext implements Leading {
     this.restoredAt = restoredAt
     this.term = term
     this.random = random
-    this.memories = memories
+    this.#memories = memories
     this.others = others
     this.now = now
     this.call = call
     this.entities = entities
+  }
+
+  get memories(): Memories {
+    this.hasUsedMemory = true
+    return this.#memories
   }
 }

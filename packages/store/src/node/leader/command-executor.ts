@@ -248,8 +248,10 @@ export class CommandExecutor {
       const hasReceipt = calls?.executed(waiting, decision, batch, () => this.#records.written(start))
       waiting.unsettled += 1
       waiting.outcome = again ? undefined : new Answer(answer, state.offset)
-      if (answer.length >= largeResultBytes && !again)
-        this.#countResult(waiting, (writes ? writtenWeight : 1) * answer.length)
+      // Deferring writes that return their input would save little memory, and their caller would send the inputs again.
+      const resultBytes = answer.length - (writes ? request.input.length : 0)
+      if (resultBytes >= largeResultBytes && !again)
+        this.#countResult(waiting, (writes ? writtenWeight : 1) * resultBytes, leading)
       waiting.hasRun = true
       if (again) this.#scheduleStep(waiting)
       if (count === 0 && hasReceipt !== true) {
@@ -281,9 +283,9 @@ export class CommandExecutor {
     return declared?.withFetch !== true && !declared?.answerDelayMs
   }
 
-  #countResult({ bundle, hasRun, request, shared }: PendingCommand, bytes: number): void {
+  #countResult({ bundle, hasRun, request, shared }: PendingCommand, bytes: number, call: CallContext): void {
     if (bundle === undefined || !isOfSession(request)) return
-    shared.isRepeatable = !hasRun && request.options?.erase === undefined
+    shared.isRepeatable = !hasRun && !call.hasUsedMemory && request.options?.erase === undefined
     this.results.add(request, bytes)
   }
 

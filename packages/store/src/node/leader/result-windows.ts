@@ -34,7 +34,7 @@ interface Window {
 /** One frame by default, so that a distant caller needs no further round trips. */
 const maxSessionBytes = 16_777_216
 const maxTotalBytes = 33_554_432
-/** What a session may have however much the others hold. A caller that does not read therefore delays no other. */
+/** What a session may have however much the others hold. A caller that does not read therefore blocks no other. */
 const ownBytes = 262_144
 /** A session that has asked for nothing for this long gives up its room. */
 const abandonedMs = 60_000
@@ -126,7 +126,9 @@ export class ResultWindows {
   }
 
   #hasRoom({ bytes }: Window): boolean {
-    return bytes < (this.#bytes < maxTotalBytes ? maxSessionBytes : ownBytes)
+    // Callers that have died may hold the total, so the others still get an equal share of it.
+    const share = this.#bytes < maxTotalBytes ? Infinity : maxTotalBytes / this.#windows.size
+    return bytes < Math.min(maxSessionBytes, Math.max(ownBytes, share))
   }
 
   #acknowledge(window: Window, acknowledged: number): void {

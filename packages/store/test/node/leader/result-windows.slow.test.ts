@@ -3,25 +3,31 @@ import { sleep, systemClock } from '@quorate/base'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { nodeOf } from '../../../src/api/node-of.ts'
-import { command, openStore, table } from '../../../src/index.ts'
+import { command, memory, openStore, table } from '../../../src/index.ts'
 import { decodeReplies, encodeRequests } from '../../../src/protocol/messages/command-messages.ts'
 import { range } from '../../support/ledger.ts'
 
 const rows = table(1, { id: z.int() }, { key: 'id' })
+const tickets = memory({}, () => ({ count: 0 }))
 const large = new Uint8Array(1_000_000)
 
 /** A leader, and the messages of callers that acknowledge nothing unless they are told to. */
-async function setUp(t: Test, maxPendingCommands = 1_000) {
+async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name = 'get' } = {}) {
   const executed: number[] = []
   const writing = new Set<number>()
-  const get = command({ rows }, rows.fields, (tx, { id }) => {
+  const get = command({ rows }, { id: z.int(), text: z.string() }, (tx, { id }) => {
     executed.push(id)
     if (writing.has(id)) tx.rows.set({ id })
     return large
   })
-  const store = await openStore({ rows, get }, { path: t.testdir(), maxPendingCommands })
+  const take = command({ tickets }, { id: z.int(), text: z.string() }, (tx) => {
+    executed.push(tx.tickets.count++)
+    return large
+  })
+  const text = 'x'.repeat(inputBytes)
+  const store = await openStore({ rows, tickets, get, take }, { path: t.testdir(), maxPendingCommands })
   t.teardown(() => store.close())
-  await store.execute.get({ id: -1 })
+  await store.execute.get({ id: -1, text })
   executed.length = 0
   const node = nodeOf(store, 'test')
   const ask = async (session: number, ids: readonly number[], acknowledged = 0) => {
@@ -30,8 +36,8 @@ async function setUp(t: Test, maxPendingCommands = 1_000) {
       session: { id: session, bornAt: 0 },
       sequence: id,
       acknowledged,
-      command: 'get',
-      input: node.parts.engine.encodeInput('get', { id }),
+      command: name,
+      input: node.parts.engine.encodeInput(name, { id, text }),
     }))
     const replies = decodeReplies(await node.answer(encodeRequests(requests), undefined))
     return replies.map((reply) => (reply.kind === 'failed' ? reply.code : reply.kind))
@@ -46,7 +52,7 @@ async function setUp(t: Test, maxPendingCommands = 1_000) {
 }
 
 t.test('callers that collect nothing take limited room, and lock out no other', async (t) => {
-  const { executed, ask } = await setUp(t, 200)
+  const { executed, ask } = await setUp(t, { maxPendingCommands: 200 })
   for (const session of [1, 2, 3]) await ask(session, range(0, 200))
   await sleep(systemClock, 1_000)
   t.ok(executed.length < 100, `${executed.length} of 600 were executed`)
@@ -81,4 +87,24 @@ t.test('the acknowledgements during a burst of writes reach the log', async (t) 
   for (const id of range(0, 60)) writing.add(id)
   await collect(1, range(0, 60), true)
   t.same([await ask(1, [0]), await ask(1, [59])], [['not-leader'], ['answered']])
+})
+
+t.test('a command that has used a memory keeps its result', async (t) => {
+  const { executed, ask, collect } = await setUp(t, { name: 'take' })
+  await collect(1, range(0, 80))
+  t.same([await ask(1, [0]), executed.length], [['answered'], 80])
+})
+
+t.test('callers that have died in a burst leave the others their share', async (t) => {
+  const { ask } = await setUp(t)
+  for (const session of [1, 2]) await ask(session, range(0, 100))
+  await sleep(systemClock, 1_000)
+  t.same(new Set(await ask(3, range(0, 8))), new Set(['answered']))
+})
+
+t.test('writes that return no more than their input are not deferred', async (t) => {
+  const { executed, writing, ask } = await setUp(t, { inputBytes: large.length })
+  for (const id of range(0, 12)) writing.add(id)
+  await ask(1, range(0, 12))
+  t.equal(executed.length, 12)
 })
