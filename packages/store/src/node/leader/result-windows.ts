@@ -33,7 +33,7 @@ interface Window {
 
 /** One frame by default, so that a distant caller needs no further round trips. */
 const maxSessionBytes = 16_777_216
-const maxTotalBytes = 33_554_432
+const maxTotalBytes = 50_331_648
 /** What a session may have however much the others hold. A caller that does not read therefore blocks no other. */
 const ownBytes = 262_144
 /** A session that has asked for nothing for this long gives up its room. */
@@ -126,9 +126,8 @@ export class ResultWindows {
   }
 
   #hasRoom({ bytes }: Window): boolean {
-    // Callers that have died may hold the total, so the others still get an equal share of it.
-    const share = this.#bytes < maxTotalBytes ? Infinity : maxTotalBytes / this.#windows.size
-    return bytes < Math.min(maxSessionBytes, Math.max(ownBytes, share))
+    // A session takes at most half of the free room, so that a few callers that have died do not hold all of it.
+    return bytes < Math.min(maxSessionBytes, Math.max(ownBytes, maxTotalBytes - this.#bytes))
   }
 
   #acknowledge(window: Window, acknowledged: number): void {
