@@ -12,6 +12,8 @@ export interface ResponseGate {
   readonly isBlocked: boolean
   /** Whether requests take half of what makes the connection stop reading. No further one may then wait for a later request. */
   readonly isCrowded: boolean
+  /** Whether a request waits with `freesMemory`. */
+  readonly holdsResults: boolean
   /** The size to which a response with several results should keep. */
   readonly roomBytes: number
   /** The requests that wait at the gates of the whole listener. */

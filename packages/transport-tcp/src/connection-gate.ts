@@ -57,6 +57,10 @@ export class ConnectionGate implements ResponseGate, WaitingConnection {
     return this.#options.isCrowded()
   }
 
+  get holdsResults(): boolean {
+    return this.#first.size > 0
+  }
+
   get roomBytes(): number {
     return this.#options.buffered.isScarce ? 4 * ownBytes : Infinity
   }

@@ -1,6 +1,8 @@
+import { afterOthers } from '@quorate/base'
 import { type ResponseGate, responseGateOf } from '@quorate/base/internal'
 import type { RequestContext } from '@quorate/transport'
 import type { Asker } from './asker.ts'
+import { messageType } from './messages/message-type.ts'
 
 /** The connection on which one request gets its response. */
 export interface ReturnPath {
@@ -11,6 +13,14 @@ export interface ReturnPath {
 
 /** Handles a message of another node or a client. */
 export type MessageHandler = (message: Uint8Array, asker?: Asker, path?: ReturnPath) => Promise<Uint8Array>
+
+/** Keeps a request for the leader behind the results that wait for room. Its client would take them for lost, and get each twice. */
+export function behindResults(handler: MessageHandler): MessageHandler {
+  return (message, asker, path) =>
+    message[0] === messageType.leader && path?.gate.holdsResults === true
+      ? path.gate.wait(afterOthers, path.context.signal, true).then(() => handler(message, asker, path))
+      : handler(message, asker, path)
+}
 
 /** Undefined if the transport does not tell when it has room. */
 export function returnPathOf(context: RequestContext): ReturnPath | undefined {

@@ -17,7 +17,7 @@ import {
   type Transport,
 } from '@quorate/transport'
 import { type QuorumHooks, quorumHooks } from '@quorate/base/internal'
-import { type MessageHandler, returnPathOf } from '../../protocol/return-path.ts'
+import { behindResults, type MessageHandler, returnPathOf } from '../../protocol/return-path.ts'
 import { requiredPermissions } from '../../protocol/messages/required-permissions.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import type { CommandLink } from './raft-options.ts'
@@ -152,7 +152,7 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
     ask: (to, message, { timeoutMs } = { timeoutMs: commandTimeoutMs }) =>
       quorum.client(to).request(executeApi, { clusterId, message }, { timeoutMs }),
     serve: (given, served) => {
-      answer = given
+      answer = behindResults(given)
       store = served
     },
   }

@@ -12,7 +12,7 @@ import {
 } from '@quorate/transport'
 import { executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
-import { type MessageHandler, returnPathOf } from '../../protocol/return-path.ts'
+import { behindResults, type MessageHandler, returnPathOf } from '../../protocol/return-path.ts'
 
 /** Dependencies of a {@link LeaderLink}. */
 export interface LeaderLinkOptions {
@@ -76,7 +76,7 @@ export class LeaderLink {
 
   /** Sets the handler for forwarded requests. */
   serve(answer: MessageHandler): void {
-    this.#answer = answer
+    this.#answer = behindResults(answer)
   }
 
   /** Sends `message` to node `leaderId` at `address`, at most once. @throws if that node sent no response */

@@ -92,15 +92,18 @@ t.test('a thousand long polls hold no room while they wait, and all get their ro
   t.same(new Set(await Promise.all(polls)), new Set([30_000]))
 })
 
-t.test('elections, replication, heartbeats and small results need no room', async (t) => {
+/** A transport whose connections have no room until `room` is resolved. */
+function gated() {
+  const built: number[] = []
   const room = Promise.withResolvers<void>()
   const gate = {
     isOpen: false as boolean,
     isBlocked: true as boolean,
     isCrowded: false,
+    holdsResults: false as boolean,
     roomBytes: Infinity,
     waitingAtListener: 0,
-    count: () => undefined,
+    count: (bytes: number) => void built.push(bytes),
     allowBacklog: () => undefined,
     wait<Result>(build: () => Result | Promise<Result>): Promise<Result> {
       gate.waitingAtListener += 1
@@ -112,7 +115,23 @@ t.test('elections, replication, heartbeats and small results need no room', asyn
     plain.listen(address, (frame, { peer, signal }) =>
       handler(frame, { peer: Object.defineProperty({ ...peer }, responseGate, { value: gate }), signal }),
     )
-  const { nodes, client } = await setUp(t, { ...plain, listen }, 2)
+  return { room, gate, built, transport: { ...plain, listen } }
+}
+
+t.test('a client does not take a result that waits for room for lost', async (t) => {
+  const { room, gate, built, transport } = gated()
+  const { client } = await setUp(t, transport)
+  gate.holdsResults = true
+  const call = client.execute.get({ id: 0, bytes: 5_000 })
+  await until(() => gate.waitingAtListener >= 2)
+  room.resolve()
+  await call
+  t.equal(built.length, 1)
+})
+
+t.test('elections, replication, heartbeats and small results need no room', async (t) => {
+  const { room, gate, transport } = gated()
+  const { nodes, client } = await setUp(t, transport, 2)
   for (const caller of [...nodes, client]) await caller.execute.put({ id: 1, bytes: 100_000 })
   t.equal(gate.waitingAtListener, 0)
 
