@@ -53,7 +53,8 @@ export class NodePages {
     pace?: ReadPace,
     path?: ReturnPath,
   ): Promise<Page> {
-    if (this.#local === undefined || !this.#options.isOn()) return this.#pageLater(request, signal, pace)
+    if (this.#local === undefined || !this.#options.isOn())
+      return this.#pageLater(request, signal, pace, path)
     const own = request.isOfSubscription === true ? this.#subscriptions : this.#reads
     return localPage(this.#local, request, signal, pace ?? own, path)
   }
@@ -67,6 +68,7 @@ export class NodePages {
     given: PageRequest,
     signal: AbortSignal | undefined,
     pace: ReadPace | undefined,
+    path: ReturnPath | undefined,
   ): Promise<Page> {
     const { assertOpen, isOn, becomesOn, leaderId, barrier } = this.#options
     assertOpen()
@@ -75,7 +77,7 @@ export class NodePages {
       if (given.isLinearizable === true) await barrier(signal)
       return noProgress(given, Infinity)
     }
-    if (this.#local !== undefined) return this.page(given, signal, pace)
+    if (this.#local !== undefined) return this.page(given, signal, pace, path)
     if (leaderId() === undefined) await barrier(signal)
     const request = { ...given, isFromNode: true }
     return given.isOfSubscription === true
