@@ -33,8 +33,8 @@ interface Window {
 
 /** One frame by default, so that a distant caller needs no further round trips. */
 const maxSessionBytes = 16_777_216
-const maxTotalBytes = 33_554_432
-/** What a session may have however much the others hold. A caller that does not read therefore delays no other. */
+const maxTotalBytes = 50_331_648
+/** What a session may have however much the others hold. A caller that does not read therefore blocks no other. */
 const ownBytes = 262_144
 /** A session that has asked for nothing for this long gives up its room. */
 const abandonedMs = 60_000
@@ -126,7 +126,8 @@ export class ResultWindows {
   }
 
   #hasRoom({ bytes }: Window): boolean {
-    return bytes < (this.#bytes < maxTotalBytes ? maxSessionBytes : ownBytes)
+    // A session takes at most half of the free room, so that a few callers that have died do not hold all of it.
+    return bytes < Math.min(maxSessionBytes, Math.max(ownBytes, maxTotalBytes - this.#bytes))
   }
 
   #acknowledge(window: Window, acknowledged: number): void {
