@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import type { Controller } from '@quorate/controller'
 import type { Store } from '@quorate/store'
 import t from 'tap'
@@ -18,6 +19,7 @@ t.test('a broker names its last registration, though its node has read only olde
       return image()
     },
     async barrier() {
+      await setImmediate()
       brokerEpoch = 20
     },
     execute: {
@@ -37,3 +39,68 @@ t.test('a broker names its last registration, though its node has read only olde
   await register(store, registration, { isFirst: true, signal: new AbortController().signal })
   t.match(asked, [{ clusterId: 'shop', previousBrokerEpoch: 20 }])
 })
+
+/** Registers a broker with storage, whose last epoch was 20. Returns the steps in the order in which they have finished. */
+async function stepsOf({
+  clusterId = 'shop',
+  restoredAt = 0,
+  hasKeptLogs = false,
+  isIntact = true,
+  logDirs = ['directory'] as readonly string[],
+  isAborted = false,
+}) {
+  const steps: string[] = []
+  const slowly = async (step: string) => {
+    await setImmediate()
+    steps.push(step)
+  }
+  const replicasOn = (_: number, after?: string) =>
+    after === undefined
+      ? { replicas: [{ topicId: 'a', partitionId: 0 }], next: 'a' }
+      : { replicas: [{ topicId: 'b', partitionId: 0 }] }
+  const brokers = new Map([[1, { brokerEpoch: 20, logDirs: ['directory'] }]])
+  const image = { clusterId: 'shop', brokers, partitions: { rows: { replicasOn } } }
+  const stop = new AbortController()
+  const store = {
+    image,
+    restoredAt,
+    async *changes() {
+      yield { image: { clusterId: '' } }
+      yield { image }
+    },
+    async barrier() {
+      if (isAborted) stop.abort(new Error('aborted'))
+    },
+    execute: {
+      holdPartitions: ({ partitions }: { partitions: { topicId: string }[] }) =>
+        slowly(`hold [${partitions.map(({ topicId }) => topicId).join(' ')}]`),
+      registerBroker: async ({ previousBrokerEpoch }: { previousBrokerEpoch: number }) =>
+        steps.push(`register ${previousBrokerEpoch}`),
+    },
+  } as unknown as Store<Controller>
+  const storage = {
+    hasKeptLogs: () => hasKeptLogs,
+    async claim() {
+      steps.push('claim')
+      return isIntact
+    },
+  }
+  const identity = { brokerId: 1, clusterId, incarnationId: 'next', listeners: [], rack: null, logDirs }
+  const registration = { ...identity, storage, checkOrigin: () => slowly('check') }
+  await register(store, registration, { isFirst: true, signal: stop.signal }).catch((error: Error) => steps.push(error.message))
+  return steps.join(', ')
+}
+
+for (const [name, given, steps] of [
+  ['an intact broker names its previous epoch', {}, 'check, claim, register 20'],
+  ['a broker with damaged storage names no epoch', { isIntact: false }, 'check, claim, register -1'],
+  ['a broker on another disk names no epoch', { logDirs: ['new'] }, 'check, claim, register -1'],
+  ['after a restore, all partitions are held first', { restoredAt: 21 }, 'check, claim, hold [a b], register 20'],
+  ['a broker that has registered since the restore holds none', { restoredAt: 20 }, 'check, claim, register 20'],
+  ['kept logs are reported first', { hasKeptLogs: true }, 'check, claim, hold [], register 20'],
+  ['a broker of another cluster holds nothing', { clusterId: 'other', restoredAt: 21 }, 'claim, register 20'],
+  ['a broker that is closed meanwhile claims no storage', { isAborted: true }, 'aborted'],
+] as const)
+  t.test(name, async (t) => {
+    t.equal(await stepsOf(given), steps)
+  })
