@@ -8,7 +8,16 @@ import { localPartitionIn, localPartitionsIn } from '../../src/delta-applier/loc
 function topic(topicId: string, length: number): ControllerRecord[] {
   const partitions = Array.from({ length }, (_, partitionId): ControllerRecord => {
     const leader = partitionId === 0 ? 1 : 2
-    return { type: 'PartitionRecord', topicId, partitionId, replicas: [leader], isr: [leader], leader, leaderEpoch: 0, partitionEpoch: 0 }
+    return {
+      type: 'PartitionRecord',
+      topicId,
+      partitionId,
+      replicas: [leader],
+      isr: [leader],
+      leader,
+      leaderEpoch: 0,
+      partitionEpoch: 0,
+    }
   })
   return [{ type: 'TopicRecord', topicId, name: topicId }, ...partitions]
 }
@@ -17,18 +26,27 @@ function topic(topicId: string, length: number): ControllerRecord[] {
 const { image } = foldRecords(emptyImage(), [...topic('a', 25_000), ...topic('b', 25_000), ...topic('c', 2)])
 
 t.test('a broker finds only its own partitions, and none before its first image', async (t) => {
-  t.strictSame([0, 1, 2].map((id) => localPartitionIn(image, 1, 'c', id)?.role), ['leader', undefined, undefined])
+  t.strictSame(
+    [0, 1, 2].map((id) => localPartitionIn(image, 1, 'c', id)?.role),
+    ['leader', undefined, undefined],
+  )
   t.same([...localPartitionsIn(undefined, 1)], [])
 })
 
 t.test('each local partition of a large image is listed once', async (t) => {
-  t.same(Array.from(localPartitionsIn(image, 1).take(4), ({ topicName }) => topicName), ['a', 'b', 'c'])
+  t.same(
+    Array.from(localPartitionsIn(image, 1).take(4), ({ topicName }) => topicName),
+    ['a', 'b', 'c'],
+  )
 })
 
 t.test('other work runs during the scan of a large image', async (t) => {
   const seen: string[] = []
   systemClock.setTimer(0, () => void seen.push('other work'))
-  for await (const replicas of replicasOf(1, image, { clock: systemClock, signal: new AbortController().signal })) {
+  for await (const replicas of replicasOf(1, image, {
+    clock: systemClock,
+    signal: new AbortController().signal,
+  })) {
     seen.push(...replicas.map(({ topicId }) => topicId))
     if (seen.length > 4) break
   }

@@ -67,14 +67,17 @@ async function running() {
   return broker
 }
 
-t.test('a broker reports no offset until it has read its registration, and then the last one read', async (t) => {
-  const read = Promise.withResolvers<void>()
-  const { clock, seen } = started({ caughtUp: async (count) => (count > 40 ? read.promise : undefined) })
-  await clock.advance(2_000)
-  read.resolve()
-  await clock.advance(0)
-  t.same(seen.offsets, [-1, -1, 40])
-})
+t.test(
+  'a broker reports no offset until it has read its registration, and then the last one read',
+  async (t) => {
+    const read = Promise.withResolvers<void>()
+    const { clock, seen } = started({ caughtUp: async (count) => (count > 40 ? read.promise : undefined) })
+    await clock.advance(2_000)
+    read.resolve()
+    await clock.advance(0)
+    t.same(seen.offsets, [-1, -1, 40])
+  },
+)
 
 t.test('a registration that is answered after the stop starts no readers', async (t) => {
   let starts = 0
@@ -111,15 +114,18 @@ for (const [sessionTimeoutMs, endMs, warnings] of [
     t.same([seen.isServing, driver.name], [false, 'fenced'])
   })
 
-for (const [sessionTimeoutMs, heartbeats] of [[4_000, 3], [2_000, 12]] as const)
-t.test(`a session of ${sessionTimeoutMs} ms gets ${heartbeats} heartbeats in six seconds`, async (t) => {
-  const { clock, controller, seen } = started()
-  controller.heartbeat = async () => ({ sessionTimeoutMs })
-  await clock.advance(0)
-  const before = seen.offsets.length
-  await clock.advance(6_000)
-  t.equal(seen.offsets.length - before, heartbeats)
-})
+for (const [sessionTimeoutMs, heartbeats] of [
+  [4_000, 3],
+  [2_000, 12],
+] as const)
+  t.test(`a session of ${sessionTimeoutMs} ms gets ${heartbeats} heartbeats in six seconds`, async (t) => {
+    const { clock, controller, seen } = started()
+    controller.heartbeat = async () => ({ sessionTimeoutMs })
+    await clock.advance(0)
+    const before = seen.offsets.length
+    await clock.advance(6_000)
+    t.equal(seen.offsets.length - before, heartbeats)
+  })
 
 t.test('a session timer that fires early is set again', async (t) => {
   const { driver, clock, skew, controller } = await running()
@@ -159,18 +165,21 @@ for (const code of ['STORE_CLOSED', 'STORE_FAILED'] as const)
     t.match(seen.stops, [{ code: 'BROKER_STORE_FAILED', cause: { code } }])
   })
 
-t.test('a controlled shutdown survives a late, short loss of the quorum, and ends at its timeout', async (t) => {
-  const { driver, clock, controller, seen } = await running()
-  driver.beginControlledShutdown()
-  await clock.advance(1_000)
-  controller.hasQuorum = false
-  await clock.advance(300)
-  controller.hasQuorum = true
-  await clock.advance(timing.controlledShutdownTimeoutMs - 1_301)
-  t.equal(driver.name, 'pending-controlled-shutdown')
-  await clock.advance(1)
-  t.strictSame(seen.stops, [undefined])
-})
+t.test(
+  'a controlled shutdown survives a late, short loss of the quorum, and ends at its timeout',
+  async (t) => {
+    const { driver, clock, controller, seen } = await running()
+    driver.beginControlledShutdown()
+    await clock.advance(1_000)
+    controller.hasQuorum = false
+    await clock.advance(300)
+    controller.hasQuorum = true
+    await clock.advance(timing.controlledShutdownTimeoutMs - 1_301)
+    t.equal(driver.name, 'pending-controlled-shutdown')
+    await clock.advance(1)
+    t.strictSame(seen.stops, [undefined])
+  },
+)
 
 t.test('a callback that throws stops the broker with its error', async (t) => {
   const error = new Error('broken')
@@ -188,9 +197,9 @@ for (const state of ['starting', 'running', 'pending-controlled-shutdown'])
     const { driver, clock } = started()
     if (state !== 'starting') await clock.advance(5_000)
     if (state === 'pending-controlled-shutdown') {
-driver.beginControlledShutdown()
-await clock.advance(0)
-}
+      driver.beginControlledShutdown()
+      await clock.advance(0)
+    }
     t.equal(driver.name, state)
     driver.stop()
     await clock.advance(0)

@@ -87,7 +87,9 @@ async function stepsOf({
   }
   const identity = { brokerId: 1, clusterId, incarnationId: 'next', listeners: [], rack: null, logDirs }
   const registration = { ...identity, storage, checkOrigin: () => slowly('check') }
-  await register(store, registration, { isFirst: true, signal: stop.signal }).catch((error: Error) => steps.push(error.message))
+  await register(store, registration, { isFirst: true, signal: stop.signal }).catch((error: Error) =>
+    steps.push(error.message),
+  )
   return steps.join(', ')
 }
 
@@ -95,8 +97,16 @@ for (const [name, given, steps] of [
   ['an intact broker names its previous epoch', {}, 'check, claim, register 20'],
   ['a broker with damaged storage names no epoch', { isIntact: false }, 'check, claim, register -1'],
   ['a broker on another disk names no epoch', { logDirs: ['new'] }, 'check, claim, register -1'],
-  ['after a restore, all partitions are held first', { restoredAt: 21 }, 'check, claim, hold [a b], register 20'],
-  ['a broker that has registered since the restore holds none', { restoredAt: 20 }, 'check, claim, register 20'],
+  [
+    'after a restore, all partitions are held first',
+    { restoredAt: 21 },
+    'check, claim, hold [a b], register 20',
+  ],
+  [
+    'a broker that has registered since the restore holds none',
+    { restoredAt: 20 },
+    'check, claim, register 20',
+  ],
   ['kept logs are reported first', { hasKeptLogs: true }, 'check, claim, hold [], register 20'],
   ['a broker of another cluster holds nothing', { clusterId: 'other', restoredAt: 21 }, 'claim, register 20'],
   ['a broker that is closed meanwhile claims no storage', { isAborted: true }, 'aborted'],
