@@ -13,12 +13,14 @@ export class TestCluster extends OurController {
     brokers = [1, 2, 3],
     partitionsInTurn = 1_000,
     haveStorage = false,
+    hasEligibleLeaders = true,
   }: {
     readonly brokers?: readonly number[]
     readonly partitionsInTurn?: number
     readonly haveStorage?: boolean
+    readonly hasEligibleLeaders?: boolean
   } = {}) {
-    const set = { name: 'eligible.leader.replicas.version', featureLevel: 1 }
+    const set = { name: 'eligible.leader.replicas.version', featureLevel: hasEligibleLeaders ? 1 : 0 }
     super(
       [
         { type: 'clusterId', set: 'here' },

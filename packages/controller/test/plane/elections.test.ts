@@ -1,0 +1,166 @@
+import t from 'tap'
+import { partitionHealth } from '../../src/operations/partitions/health.ts'
+import { comparedReplicas, waitingOf } from '../../src/operations/partitions/waiting.ts'
+import { isrConfirmation } from '../../src/state/isr-confirmation.ts'
+import { OfflineDirectory } from '../../src/state/offline-directory.ts'
+import { TestCluster } from './cluster.ts'
+
+const minimum = (value: number) => [{ name: 'min.insync.replicas', value: String(value) }]
+const identity = (cluster: TestCluster, brokerId: number) => ({
+  brokerId,
+  brokerEpoch: cluster.image.brokers.get(brokerId)!.brokerEpoch,
+})
+
+function assign(cluster: TestCluster, brokerId: number, id: string): void {
+  const topics = [{ topicId: cluster.partition('a').topicId, partitions: [{ partitionIndex: 0 }] }]
+  cluster.run('assignReplicasToDirectories', {
+    ...identity(cluster, brokerId),
+    directories: [{ id, topics }],
+  })
+}
+
+function doubt(cluster: TestCluster, brokerId: number): void {
+  const partitions = [{ topicId: cluster.partition('a').topicId, partitionId: 0 }]
+  cluster.run('doubtReplicas', { ...identity(cluster, brokerId), partitions })
+}
+
+for (const [name, act, isr] of [
+  ['is fenced', (cluster) => cluster.beat(1, { wantFence: true }), [1]],
+  ['restarts without its data', (cluster) => cluster.register(1, { hasLockedLogDirs: true }), []],
+  ['is unregistered', (cluster) => cluster.run('unregisterBroker', { brokerId: 1 }), []],
+  ['is damaged', (cluster) => assign(cluster, 1, OfflineDirectory.damaged), []],
+] satisfies [string, (cluster: TestCluster) => unknown, number[]][])
+  t.test(
+    `without ELR, the last member of an ISR ${isr.length > 0 ? 'stays' : 'leaves'} if it ${name}`,
+    async (t) => {
+      const cluster = new TestCluster({ haveStorage: true, hasEligibleLeaders: false })
+      cluster.create('a', [[1, 2]])
+      cluster.sync('a', 0, [1])
+      cluster.beat(1, { wantFence: true })
+      act(cluster)
+      t.same(cluster.partition('a').isr, isr)
+      t.same(
+        comparedReplicas(cluster.image, cluster.partition('a')).includes(2),
+        isr.length === 0,
+        'the logs are compared once it has left',
+      )
+    },
+  )
+
+t.test('a broker with storage that stops leaves the ISR at once if all others are heard', async (t) => {
+  const cluster = new TestCluster({ haveStorage: true })
+  cluster.create('a', [[1, 2]])
+  cluster.beat(1, { wantShutDown: true })
+  const { leader, leaderEpoch, isr } = cluster.partition('a')
+  t.same({ leader, leaderEpoch, isr }, { leader: 2, leaderEpoch: 1, isr: [2] })
+})
+
+for (const [least, compared] of [
+  [1, [1]],
+  [2, [1, 2, 3]],
+] as const)
+  t.test(
+    `with a minimum ISR of ${least}, one replica in doubt needs the logs of ${compared.join(', ')}`,
+    async (t) => {
+      const cluster = new TestCluster({ haveStorage: true })
+      cluster.create('a', [[1, 2, 3]], minimum(least))
+      for (const id of [2, 3]) cluster.register(id, { hasLockedLogDirs: true })
+      doubt(cluster, 1)
+      t.same(comparedReplicas(cluster.image, cluster.partition('a')), compared)
+    },
+  )
+
+t.test('an unclean election prefers the last leader to a replica that was behind', async (t) => {
+  const cluster = new TestCluster({ haveStorage: true })
+  cluster.create('a', [[1, 2]])
+  cluster.beat(1, { wantFence: true })
+  cluster.register(2, { hasLockedLogDirs: true })
+  for (const id of [1, 2]) cluster.beat(id)
+  t.equal(cluster.partition('a').leader, -1)
+  cluster.run('electLeaders', { election: 'unclean', topicPartitions: null })
+  t.equal(cluster.partition('a').leader, 2)
+})
+
+t.test('the status counts the partitions that have a leader and too small an ISR', async (t) => {
+  const cluster = new TestCluster()
+  cluster.create(
+    'a',
+    [
+      [1, 2],
+      [1, 2],
+      [1, 3],
+      [2, 3],
+    ],
+    minimum(2),
+  )
+  for (const id of [2, 3]) cluster.beat(id, { wantFence: true })
+  const check = partitionHealth()
+  const at = (nowMs: number) => check({ image: cluster.image, nowMs, isLeader: true })
+  t.equal(at(0).gauges.find(({ name }) => name === 'controller_under_min_isr_partitions')?.value, 3)
+  t.match(at(20_000).troubles, [{ message: /a-3 has no leader/ }, { message: /a-0, like 2 more, has fewer/ }])
+})
+
+t.test("a partition with an application's data waits for its stopped last leader", async (t) => {
+  const cluster = new TestCluster()
+  const features = [...cluster.image.brokers.get(1)!.features, isrConfirmation]
+  const restart = () => cluster.register(1, { hasLockedLogDirs: true, features, logDirs: ['directory 1'] })
+  restart()
+  cluster.beat(1)
+  cluster.create('a', [[1, 2]])
+  cluster.sync('a', 0, [1])
+  restart()
+  t.same(waitingOf(cluster.image, cluster.partition('a')).brokers, [1])
+})
+
+t.test('a replica stops counting as empty when its volume is mounted again', async (t) => {
+  const cluster = new TestCluster()
+  const features = [...cluster.image.brokers.get(2)!.features, isrConfirmation]
+  const restartOn = (directory: string): number => {
+    cluster.upMs += 10_000
+    cluster.register(2, { features, logDirs: [directory] })
+    cluster.beat(2)
+    return cluster.image.emptyReplicas.size
+  }
+  restartOn('volume')
+  cluster.create('a', [[1, 2]])
+  t.same([restartOn('mount point'), restartOn('volume')], [1, 0])
+})
+
+t.test('each periodic unclean election covers all partitions of the topics that allow it', async (t) => {
+  const cluster = new TestCluster({ partitionsInTurn: 1 })
+  cluster.create('a', [[1, 2, 3]])
+  cluster.sync('a', 0, [1])
+  const leaderWith = (value: string): number => {
+    const configs = [{ name: 'unclean.leader.election.enable', value }]
+    cluster.run('legacyAlterConfigs', { resources: [{ resourceType: 2, resourceName: 'a', configs }] })
+    cluster.run('electUncleanLeaders')
+    return cluster.partition('a').leader
+  }
+  cluster.beat(1, { wantFence: true })
+  t.same([leaderWith('false'), leaderWith('true'), leaderWith('false')], [-1, 2, 2])
+  cluster.beat(2, { wantFence: true })
+  t.equal(leaderWith('true'), 3)
+})
+
+t.test(
+  'a leader of an unclean election gains no follower and ends no move until it has recovered',
+  async (t) => {
+    const cluster = new TestCluster()
+    cluster.create('a', [[1]])
+    cluster.reassign('a', 0, [2])
+    cluster.beat(1, { wantFence: true })
+    cluster.run('electLeaders', { election: 'unclean', topicPartitions: null })
+    cluster.beat(1)
+    const { topicId, leaderEpoch, partitionEpoch, replicas } = cluster.partition('a')
+    t.same(replicas, [2, 1])
+    const newIsrWithEpochs = [{ brokerId: 2 }, { brokerId: 1 }]
+    const partitions = [
+      { partitionIndex: 0, leaderEpoch, partitionEpoch, leaderRecoveryState: 1, newIsrWithEpochs },
+    ]
+    t.match(cluster.run('alterPartition', { ...identity(cluster, 2), topics: [{ topicId, partitions }] }), {
+      topics: [{ partitions: [{ error: 'INVALID_REQUEST' }] }],
+    })
+    cluster.sync('a', 0, [2])
+    t.same(cluster.partition('a').replicas, [2])
+  },
+)
