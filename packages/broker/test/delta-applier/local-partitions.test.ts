@@ -34,10 +34,8 @@ t.test('a broker finds only its own partitions, and none before its first image'
 })
 
 t.test('each local partition of a large image is listed once', async (t) => {
-  t.same(
-    Array.from(localPartitionsIn(image, 1).take(4), ({ topicName }) => topicName),
-    ['a', 'b', 'c'],
-  )
+  const [first, second, third, fourth] = localPartitionsIn(image, 1)
+  t.same([first?.topicName, second?.topicName, third?.topicName, fourth], ['a', 'b', 'c', undefined])
 })
 
 t.test('other work runs during the scan of a large image', async (t) => {
