@@ -96,8 +96,9 @@ t.test('the status counts the partitions that have a leader and too small an ISR
   for (const id of [2, 3]) cluster.beat(id, { wantFence: true })
   const check = partitionHealth()
   const at = (nowMs: number) => check({ image: cluster.image, nowMs, isLeader: true })
-  t.equal(at(0).gauges.find(({ name }) => name === 'controller_under_min_isr_partitions')?.value, 3)
-  t.match(at(20_000).troubles, [{ message: /a-3 has no leader/ }, { message: /a-0, like 2 more, has fewer/ }])
+  t.equal(at(60_000).gauges.find(({ name }) => name === 'controller_under_min_isr_partitions')?.value, 3)
+  t.same(at(79_999).troubles.filter(Boolean), [], 'a restart may take this long')
+  t.match(at(80_000).troubles, [{ message: /a-3 has no leader/ }, { message: /a-0, like 2 more, has fewer/ }])
 })
 
 t.test("a partition with an application's data waits for its stopped last leader", async (t) => {
@@ -164,3 +165,27 @@ t.test(
     t.same(cluster.partition('a').replicas, [2])
   },
 )
+
+t.test('a partition waits for its suspended replica, which leads again when it is resumed', async (t) => {
+  const cluster = new TestCluster()
+  const features = [...cluster.image.brokers.get(1)!.features, isrConfirmation]
+  cluster.register(1, { hasLockedLogDirs: true, features })
+  cluster.beat(1)
+  cluster.create('a', [[1]])
+  assign(cluster, 1, OfflineDirectory.suspended)
+  t.match(waitingOf(cluster.image, cluster.partition('a')), { brokers: [1], message: /resume it/ })
+  assign(cluster, 1, 'directory 1')
+  t.equal(cluster.partition('a').leader, 1)
+})
+
+t.test('a partition does not wait for a last leader that has restarted on an empty disk', async (t) => {
+  const cluster = new TestCluster()
+  const features = [...cluster.image.brokers.get(1)!.features, isrConfirmation]
+  cluster.create('a', [[1, 2]])
+  cluster.sync('a', 0, [1])
+  cluster.upMs += 10_000
+  cluster.register(1, { features, logDirs: ['new'] })
+  const { brokers, message } = waitingOf(cluster.image, cluster.partition('a'))
+  t.same(brokers, [])
+  t.match(message, /broker 1 may have none of them; start the last leader on its original disk/)
+})

@@ -10,6 +10,7 @@ const supporting = (level: number) => ({
 
 for (const [name, request, code] of [
   ['has no log directory', { logDirs: [] }, 'INVALID_REGISTRATION'],
+  ["names another broker's log directory", { logDirs: ['directory 1'] }, 'INVALID_REGISTRATION'],
   ['is too old for a feature of the cluster', supporting(0), 'UNSUPPORTED_VERSION'],
   ['is too new for a feature of the cluster', supporting(2), 'UNSUPPORTED_VERSION'],
 ] as const)
@@ -29,3 +30,21 @@ t.test(
     t.match(cluster.beat(1, { wantShutDown: true }), { shouldShutDown: true })
   },
 )
+
+t.test('only the first hundred directory ids are reserved', async (t) => {
+  const register = (id: string) => new TestCluster().register(4, { logDirs: [id] })
+  t.match(register('AAAAAAAAAAAAAAAAAAAAYw'), { code: 'INVALID_REGISTRATION' })
+  for (const id of ['AAAAAAAAAAAAAAAAAAAAZA', 'BAAAAAAAAAAAAAAAAAAAYw'])
+    t.match(register(id), { brokerEpoch: Number })
+})
+
+t.test('the missed heartbeats of an unregistered broker are forgotten', async (t) => {
+  const cluster = new TestCluster()
+  cluster.upMs += 5_000
+  cluster.run('fenceSilentBrokers')
+  cluster.run('unregisterBroker', { brokerId: 1 })
+  t.same(
+    Array.from(cluster.image.silences, ({ brokerId }) => brokerId),
+    [2, 3],
+  )
+})

@@ -5,6 +5,7 @@ import { TestCluster } from '../plane/cluster.ts'
 t.test('a broker keeps getting heartbeat responses while its leaderships move', async (t) => {
   const cluster = new TestCluster({ partitionsInTurn: 1 })
   for (const name of 'abcdefgh') cluster.create(name, [[1, 2, 3]])
+  cluster.run('fenceSilentBrokers')
   const step = () => cluster.turn('heartbeat', cluster.heartbeat(1, { wantShutDown: true }))
   const led = () => cluster.image.partitions.rows.leaderships(1)
   t.strictSame([step().again, step().again], [true, true])
