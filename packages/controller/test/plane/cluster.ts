@@ -15,13 +15,15 @@ export class TestCluster extends OurController {
     partitionsInTurn = 1_000,
     haveStorage = false,
     settings = {},
+    hasEligibleLeaders = true,
   }: {
     readonly brokers?: readonly number[]
     readonly partitionsInTurn?: number
     readonly haveStorage?: boolean
     readonly settings?: ControllerSettings
+    readonly hasEligibleLeaders?: boolean
   } = {}) {
-    const set = { name: 'eligible.leader.replicas.version', featureLevel: 1 }
+    const set = { name: 'eligible.leader.replicas.version', featureLevel: hasEligibleLeaders ? 1 : 0 }
     super(
       [
         { type: 'clusterId', set: 'here' },
