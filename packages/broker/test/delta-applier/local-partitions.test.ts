@@ -23,7 +23,7 @@ function topic(topicId: string, length: number): ControllerRecord[] {
 }
 
 // A scan reads 50,000 partitions at a time.
-const { image } = foldRecords(emptyImage(), [...topic('a', 25_000), ...topic('b', 25_000), ...topic('c', 2)])
+const { image } = foldRecords(emptyImage(), [...topic('a', 2), ...topic('b', 50_000), ...topic('c', 2)])
 
 t.test('a broker finds only its own partitions, and none before its first image', async (t) => {
   t.strictSame(

@@ -280,7 +280,7 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
         if (partitions.length >= most) return { partitions, next: [topicId, partition.partitionId] }
       }
       const count = partitionCount(topic)
-      looked += count
+      looked += Math.max(0, count - from)
       if (looked >= partitionsInSlice) return { partitions, next: [topicId, count - 1] }
     }
     return { partitions, next: undefined }
