@@ -258,6 +258,7 @@ export class LifecycleDriver {
 
   /** The session runs from when the heartbeat was sent, so it ends here before it ends on the controller. */
   #renewSession(sentMs: number, timeoutMs: number = this.#sessionTimeoutMs): void {
+    if (this.#stopping.signal.aborted) return
     const { clock } = this.#options
     const wasServing = this.isServing
     this.#answeredMs = sentMs

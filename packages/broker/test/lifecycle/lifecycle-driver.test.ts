@@ -196,10 +196,8 @@ for (const state of ['starting', 'running', 'pending-controlled-shutdown'])
   t.test(`a broker that is stopped in the state ${state} leaves no timer`, async (t) => {
     const { driver, clock } = started()
     if (state !== 'starting') await clock.advance(5_000)
-    if (state === 'pending-controlled-shutdown') {
-      driver.beginControlledShutdown()
-      await clock.advance(0)
-    }
+    // Its heartbeat gets a response after the stop.
+    if (state === 'pending-controlled-shutdown') driver.beginControlledShutdown()
     t.equal(driver.name, state)
     driver.stop()
     await clock.advance(0)
