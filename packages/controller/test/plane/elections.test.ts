@@ -95,7 +95,7 @@ t.test('the status counts the partitions that have a leader and too small an ISR
   )
   for (const id of [2, 3]) cluster.beat(id, { wantFence: true })
   const check = partitionHealth()
-  const at = (nowMs: number) => check({ image: cluster.image, nowMs, isLeader: true })
+  const at = (nowMs: number) => check({ image: cluster.image, nowMs, term: 0, isLeader: true })
   t.equal(at(60_000).gauges.find(({ name }) => name === 'controller_under_min_isr_partitions')?.value, 3)
   t.same(at(79_999).troubles.filter(Boolean), [], 'a restart may take this long')
   t.match(at(80_000).troubles, [{ message: /a-3 has no leader/ }, { message: /a-0, like 2 more, has fewer/ }])

@@ -19,8 +19,9 @@ export const storeBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'node/leader/pending-commands.ts',
-        find: "if (known.kind === 'answered') return",
-        replace: 'if (false) return',
+        find: 'const known = this.#replies.recall(session, sequence)',
+        replace:
+          "let known = this.#replies.recall(session, sequence); if (known.kind === 'answered') known = { kind: 'new' }",
       },
     ],
   },
