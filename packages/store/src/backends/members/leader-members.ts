@@ -16,7 +16,7 @@ export async function answerOnLeader(
       return { answer: null }
     const waitsFor = missingFor(raft, request)
     if (waitsFor !== undefined) return { waitsFor }
-    // Its fetches would be refused from then on, and commits could wait for it for ever.
+    // The leader would refuse this voter's fetches, so commits could wait forever.
     if (request.do === 'add' && isExempt?.(request.id))
       return { refused: `\`nodeOf\` does not know node ${request.id}, so it cannot vote`, isUnknown: false }
     const answer = await perform(raft, peers, request)
