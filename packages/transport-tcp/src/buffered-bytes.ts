@@ -25,6 +25,11 @@ export class BufferedBytes {
     return this.#bytes > this.#maxBytes / 8
   }
 
+  /** What one more response may take. It reaches zero at half of the limit, and a few peers that do not read hardly lower it. */
+  get spareBytes(): number {
+    return (this.#maxBytes / 2 - this.#bytes) / 8
+  }
+
   add(connection: BufferingConnection): void {
     this.#connections.add(connection)
   }

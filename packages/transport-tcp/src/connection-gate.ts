@@ -7,7 +7,7 @@ import type { ResponseTurns, WaitingConnection } from './response-turns.ts'
 export interface ConnectionGateOptions {
   readonly channel: Pick<Channel, 'queuedBytes' | 'allowsBacklog'>
   readonly turns: ResponseTurns
-  readonly buffered: Pick<BufferedBytes, 'isScarce'>
+  readonly buffered: Pick<BufferedBytes, 'isScarce' | 'spareBytes'>
   readonly maxWriteQueueBytes: number
   readonly isCrowded: () => boolean
 }
@@ -62,7 +62,8 @@ export class ConnectionGate implements ResponseGate, WaitingConnection {
   }
 
   get roomBytes(): number {
-    return this.#options.buffered.isScarce ? 4 * ownBytes : Infinity
+    const { buffered } = this.#options
+    return buffered.isScarce ? Math.max(4 * ownBytes, buffered.spareBytes) : Infinity
   }
 
   count(bytes: number): void {

@@ -7,7 +7,10 @@ import { until } from '@quorate/testkit'
 import { type ApiHandler, type BodyCodec, defineApi, handle, rpcClient, serveRpc } from '@quorate/transport'
 import t, { type Test } from 'tap'
 import { parseAddress } from '../src/address.ts'
+import { BufferedBytes } from '../src/buffered-bytes.ts'
+import { ConnectionGate } from '../src/connection-gate.ts'
 import { tcp } from '../src/index.ts'
+import { ResponseTurns } from '../src/response-turns.ts'
 
 const bytes: BodyCodec<Uint8Array> = {
   byteLength: ({ length }) => length,
@@ -110,3 +113,19 @@ for (const [kind, size] of [
     const sent = Array.from({ length: 1_000 }, (_, index) => index % 256)
     t.same(await Promise.all(sent.map(async (byte) => (await call(byte)).at(-1))), sent)
   })
+
+t.test('a response may fill a frame beside eight clients that each leave one unread', async (t) => {
+  const frameBytes = 2 ** 24
+  const buffered = new BufferedBytes(32 * frameBytes)
+  const gate = new ConnectionGate({
+    channel: { queuedBytes: 0, allowsBacklog: false },
+    turns: new ResponseTurns(),
+    buffered,
+    maxWriteQueueBytes: 4 * frameBytes,
+    isCrowded: () => false,
+  })
+  buffered.change(8 * frameBytes)
+  t.ok(gate.roomBytes >= frameBytes)
+  buffered.change(8 * frameBytes)
+  t.equal(gate.roomBytes, 262_144, 'responses are small long before the listener closes connections')
+})

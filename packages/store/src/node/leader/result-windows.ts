@@ -31,9 +31,8 @@ interface Window {
   isScheduled: boolean
 }
 
-/** One frame by default, so that a distant caller needs no further round trips. */
-const maxSessionBytes = 16_777_216
-const maxTotalBytes = 50_331_648
+/** A session alone gets half, which is four frames by default. Its deferred commands then run before their responses are due. */
+const maxTotalBytes = 134_217_728
 /** What a session may have however much the others hold. A caller that does not read therefore blocks no other. */
 const ownBytes = 262_144
 /** A session that has asked for nothing for this long gives up its room. */
@@ -127,7 +126,7 @@ export class ResultWindows {
 
   #hasRoom({ bytes }: Window): boolean {
     // A session takes at most half of the free room, so that a few callers that have died do not hold all of it.
-    return bytes < Math.min(maxSessionBytes, Math.max(ownBytes, maxTotalBytes - this.#bytes))
+    return bytes < Math.max(ownBytes, maxTotalBytes - this.#bytes)
   }
 
   #acknowledge(window: Window, acknowledged: number): void {

@@ -55,7 +55,7 @@ t.test('callers that collect nothing take limited room, and lock out no other', 
   const { executed, ask } = await setUp(t, { maxPendingCommands: 200 })
   for (const session of [1, 2, 3]) await ask(session, range(0, 200))
   await sleep(systemClock, 1_000)
-  t.ok(executed.length < 100, `${executed.length} of 600 were executed`)
+  t.ok(executed.length < 400, `${executed.length} of 600 were executed`)
   t.same(await ask(4, [0]), ['answered'])
 })
 
@@ -104,7 +104,18 @@ t.test('callers that have died in a burst leave the others their share', async (
 
 t.test('writes that return no more than their input are not deferred', async (t) => {
   const { executed, writing, ask } = await setUp(t, { inputBytes: large.length })
-  for (const id of range(0, 12)) writing.add(id)
-  await ask(1, range(0, 12))
-  t.equal(executed.length, 12)
+  for (const id of range(0, 40)) writing.add(id)
+  await ask(1, range(0, 40))
+  t.equal(executed.length, 40)
 })
+
+for (const [kind, megabytes] of [
+  ['commands that write nothing', 60],
+  ['writes', 30],
+] as const)
+  t.test(`a command does not wait behind ${megabytes} MB of results of ${kind}`, async (t) => {
+    const { executed, writing, ask } = await setUp(t)
+    if (kind === 'writes') for (const id of range(0, megabytes)) writing.add(id)
+    await ask(1, range(0, megabytes + 1))
+    t.same(executed, range(0, megabytes + 1))
+  })

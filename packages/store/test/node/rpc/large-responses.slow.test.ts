@@ -65,7 +65,7 @@ for (const kind of ['read', 'execute'] as const)
       }
       t.same(new Set(await Promise.all(range(0, 1_000).map(call))), new Set([100_000]))
       t.same(executed, range(0, 1_000))
-      t.ok(mostAhead < 600, `at most ${mostAhead} results were on their way`)
+      t.ok(mostAhead < 800, `at most ${mostAhead} results were on their way`)
     },
   )
 
