@@ -94,7 +94,8 @@ function randomPayload(): Uint8Array {
   return noise.subarray(start, start + payloadBytes)
 }
 
-function bytesWritten(): number {
+/** By this process, to any disk. */
+export function bytesWritten(): number {
   return Number(/^write_bytes: (\d+)$/m.exec(readFileSync('/proc/self/io', 'latin1'))![1])
 }
 
