@@ -6,13 +6,16 @@ import { appendsBesidePostgresql } from './event-store/emmett.ts'
 import { appendsBesideSqlite } from './event-store/orders/rows.ts'
 import { latencyRows, produceRows } from './headline/brokers.ts'
 import { failoverRows } from './headline/failover.ts'
+import { foldRows, logRows } from './headline/pipeline.ts'
 import { loadRows, memoryRows } from './headline/tables.ts'
 import { headlineCommits } from './quorum.ts'
 import type { Benchmark } from './table.ts'
 
 const groups: Readonly<Record<string, Benchmark>> = {
+  log: logRows,
   raft: headlineCommits,
   failover: failoverRows,
+  fold: foldRows,
   memory: memoryRows,
   rows: loadRows,
   events: appendsBesideSqlite,
