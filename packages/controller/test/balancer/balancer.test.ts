@@ -86,6 +86,21 @@ t.test('brokers that return from an outage one by one get the delay again', asyn
   t.equal(cluster.replicasOn(3), 0)
 })
 
+t.test('a failover neither ends nor restarts the delay after an outage', async (t) => {
+  const cluster = evenCluster(6, 4)
+  for (const id of range(3)) cluster.stop(id)
+  cluster.tick(2 * replaceAfterMs)
+  cluster.start(1)
+  cluster.tick()
+  cluster.tick(replaceAfterMs / 3)
+  cluster.failOver()
+  cluster.tick(replaceAfterMs / 3)
+  t.equal(cluster.changes, 0)
+  cluster.tick(replaceAfterMs / 2)
+  cluster.settle()
+  t.equal(cluster.replicasOn(3), 0)
+})
+
 t.test('a pause and an exemption outlast a failover', async (t) => {
   const cluster = evenCluster(4)
   cluster.run('alterBalancer', { paused: true, topics: [{ name: 'b', exempt: true }] })

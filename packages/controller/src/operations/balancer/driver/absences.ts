@@ -17,7 +17,7 @@ export class Absences {
   readonly #unheard = new Durations<number>()
   readonly #away = new Durations<number>()
   #lostInOutage: readonly number[] = []
-  #graceEndMs = 0
+  #graceStartMs = -Infinity
 
   constructor(options: BalancerOptions) {
     this.#options = options
@@ -30,9 +30,10 @@ export class Absences {
     const isOutage = fenced.length * 3 > tx.brokers.size
     // Brokers return from an outage one by one, and the last third must not be replaced meanwhile.
     if (this.#lostInOutage.some((id) => tx.brokers.has(id) && !lost.includes(id)))
-      this.#graceEndMs = up + this.#options.replaceAfterMs
+      this.#startGrace(tx, fenced, up)
     this.#lostInOutage = isOutage ? lost : []
-    const roles = rolesOf(tx, up < this.#graceEndMs ? [] : lost).map((broker) =>
+    const isInGrace = up < this.#graceStartMs + this.#options.replaceAfterMs
+    const roles = rolesOf(tx, isInGrace ? [] : lost).map((broker) =>
       isOutage && broker.isLeaving ? kept(broker) : broker,
     )
     const away = roles.flatMap(({ role, brokerId }) =>
@@ -48,6 +49,15 @@ export class Absences {
     return roles
   }
 
+  /** The logged silences start again too. Otherwise the next active controller would replace these brokers at once. */
+  #startGrace(tx: Listening, fenced: readonly number[], up: number): void {
+    const { sessionTimeoutMs } = this.#options
+    this.#graceStartMs = up
+    for (const brokerId of fenced)
+      if ((tx.silences.get(brokerId)?.silentMs ?? 0) > sessionTimeoutMs)
+        tx.silences.set({ brokerId, silentMs: Math.floor(sessionTimeoutMs) })
+  }
+
   #lostAmong(tx: Listening, fenced: readonly number[], up: number): number[] {
     const { replaceAfterMs, sessionTimeoutMs } = this.#options
     // A registration has no heartbeat time until its first heartbeat.
@@ -60,8 +70,9 @@ export class Absences {
     for (const brokerId of fenced) {
       const silentMs = heardMs(brokerId) === -Infinity ? this.#unheard.of(brokerId) : up - heardMs(brokerId)
       const notedMs = tx.silences.get(brokerId)?.silentMs ?? sessionTimeoutMs
-      if (notedMs < replaceAfterMs && silentMs >= notedMs + replaceAfterMs / recordsInDelay)
-        tx.silences.set({ brokerId, silentMs: Math.floor(silentMs) })
+      const countedMs = Math.min(silentMs, up - this.#graceStartMs)
+      if (notedMs < replaceAfterMs && countedMs >= notedMs + replaceAfterMs / recordsInDelay)
+        tx.silences.set({ brokerId, silentMs: Math.floor(countedMs) })
       // A broker that has returned during a failover needs time to reach the new controller.
       if (silentMs >= replaceAfterMs && up >= sessionTimeoutMs) lost.push(brokerId)
     }
