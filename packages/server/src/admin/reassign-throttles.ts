@@ -14,6 +14,11 @@ interface Move {
 const replicaConfigs = ['leader.replication.throttled.replicas', 'follower.replication.throttled.replicas']
 const rateConfigs = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
 
+/** Whether a topic's config lists its throttled replicas. */
+export function isThrottleList(config: string): boolean {
+  return replicaConfigs.includes(config)
+}
+
 /** Sets the configs that `kafka-reassign-partitions --throttle` sets: current replicas send slowly, and new ones fetch slowly. */
 export async function throttleMoves(
   controllers: Controllers,

@@ -78,3 +78,18 @@ t.test('four plans are computed at once, and a fifth is refused', async (t) => {
   )
   await t.resolves(cluster.execute.planReassignments())
 })
+
+t.test('a file of topics leaves the throttles of a topic until its moves end', async (t) => {
+  await using cluster = await openOrders(t)
+  const { quorate, path } = cluster
+  const partitions = [{ topic: 'orders', partition: 0, replicas: [1, 2] }]
+  await writeFile(`${path}/moves.json`, JSON.stringify({ partitions }))
+  await writeFile(
+    `${path}/plain.yaml`,
+    'apiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\nmetadata: { name: orders }\nspec: { partitions: 1 }',
+  )
+  await quorate(`reassign start ${path}/moves.json --throttle 500`)
+  t.match(await quorate(`topics apply ${path}/plain.yaml --dry-run`), { code: 0, stdout: '1 unchanged' })
+  await cluster.sync('orders', 0, [1, 2])
+  t.match(await quorate(`topics apply ${path}/plain.yaml`), { stdout: 'throttled.replicas unset' })
+})

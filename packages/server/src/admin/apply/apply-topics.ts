@@ -6,6 +6,7 @@ import { chunks } from '../chunks.ts'
 import { changeConfigs } from '../configs.ts'
 import type { Controllers } from '../controllers.ts'
 import { failIfRefused, type Outcome, refusalOf } from '../outcome.ts'
+import { isThrottleList } from '../reassign-throttles.ts'
 import { startReassignment } from '../reassign.ts'
 import { type ApplyLimits, type ApplyPlan, type ExistingTopic, planTopics, type TopicChange } from './plan.ts'
 import { chooseReplicas, countReplicas } from './replicas.ts'
@@ -38,8 +39,11 @@ export async function planApply(
     for (const { name, partitions, configs } of page.topics) existing.set(name, { name, partitions, configs })
     report(`listing: ${existing.size} topics`)
   }
+  const isThrottled = (topic: string): boolean =>
+    existing.get(topic)!.configs.some(({ name }) => isThrottleList(name))
   const replicated = file.topics.filter(
-    ({ name, replicationFactor }) => replicationFactor && existing.has(name),
+    ({ name, replicationFactor }) =>
+      existing.has(name) && (replicationFactor !== undefined || isThrottled(name)),
   )
   const replicaCounts = await countReplicas(
     controllers,

@@ -1,4 +1,5 @@
 import type { TopicsFile, WantedTopic } from '../../topics/topics-file.ts'
+import { isThrottleList } from '../reassign-throttles.ts'
 
 /** The current state of a topic. */
 export interface ExistingTopic {
@@ -45,7 +46,7 @@ export interface ApplyLimits {
 /** The state that a file is compared with. */
 export interface ClusterTopics {
   readonly existing: ReadonlyMap<string, ExistingTopic>
-  /** For the existing topics whose replication factor the file sets. */
+  /** For the existing topics whose replication factor the file sets, or that have throttled replicas. */
   readonly replicaCounts: ReadonlyMap<string, ReplicaCounts>
 }
 
@@ -70,7 +71,7 @@ export function planTopics(
       ...(typeof partitions === 'object' && { partitions }),
       ...(typeof replicationFactor === 'object' && { replicationFactor }),
     }
-    const { set, unset } = configSteps(topic, found)
+    const { set, unset } = configSteps(topic, found, (replicaCounts.get(name)?.moving.size ?? 0) > 0)
     if (Object.keys(steps).length + set.length + unset.length > 0) change.push({ name, ...steps, set, unset })
     else if (reasons.length === 0) unchanged.push(name)
   }
@@ -115,14 +116,19 @@ function replicaStep(
     : `it has partitions with replication factor ${from}, and --reassign is not set`
 }
 
-function configSteps(wanted: WantedTopic, found: ExistingTopic): Pick<TopicChange, 'set' | 'unset'> {
+/** A running reassignment keeps its throttle, which the balancer or `reassign start` has set. */
+function configSteps(
+  wanted: WantedTopic,
+  found: ExistingTopic,
+  isMoving: boolean,
+): Pick<TopicChange, 'set' | 'unset'> {
   const current = new Map(found.configs.map(({ name, value }) => [name, value]))
   const set = Object.entries(wanted.configs).flatMap(([config, to]) => {
     const from = current.get(config)
     return from === to ? [] : [from === undefined ? { config, to } : { config, from, to }]
   })
   const unset = Array.from(current, ([config, from]) => ({ config, from })).filter(
-    ({ config }) => !Object.hasOwn(wanted.configs, config),
+    ({ config }) => !Object.hasOwn(wanted.configs, config) && !(isMoving && isThrottleList(config)),
   )
   return { set, unset }
 }
