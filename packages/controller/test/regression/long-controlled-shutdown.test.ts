@@ -33,3 +33,22 @@ t.test('a broker that fails meanwhile is fenced before it gets the remaining lea
   for (const _ of [1, 2]) cluster.run('fenceSilentBrokers')
   t.equal(cluster.image.partitions.rows.leaderships(3), 8)
 })
+
+t.test('the leaderships of a broker that fails meanwhile move first', async (t) => {
+  const cluster = new TestCluster({ partitionsInTurn: 1 })
+  for (const name of 'abcdefgh') cluster.create(name, [[1, 3]])
+  cluster.create('failing', [
+    [2, 3],
+    [2, 3],
+    [2, 3],
+  ])
+  for (const _ of [1, 2, 3]) {
+    cluster.upMs += 3_000
+    cluster.beat(3)
+    cluster.turn('heartbeat', cluster.heartbeat(1, { wantShutDown: true }))
+  }
+  const led = (id: number) => cluster.image.partitions.rows.leaderships(id)
+  for (const _ of [1, 2, 3, 4]) cluster.turn('fenceSilentBrokers')
+  t.equal(led(2), 0)
+  t.ok(led(1) > 0, 'the shutdown has not finished')
+})
