@@ -11,6 +11,7 @@ const supporting = (level: number) => ({
 for (const [name, request, code] of [
   ['has no log directory', { logDirs: [] }, 'INVALID_REGISTRATION'],
   ["names another broker's log directory", { logDirs: ['directory 1'] }, 'INVALID_REGISTRATION'],
+  ['does not list metadata.version', { features: supporting(1).features.slice(1) }, 'INVALID_REGISTRATION'],
   ['is too old for a feature of the cluster', supporting(0), 'UNSUPPORTED_VERSION'],
   ['is too new for a feature of the cluster', supporting(2), 'UNSUPPORTED_VERSION'],
 ] as const)
@@ -43,8 +44,28 @@ t.test('the missed heartbeats of an unregistered broker are forgotten', async (t
   cluster.upMs += 5_000
   cluster.run('fenceSilentBrokers')
   cluster.run('unregisterBroker', { brokerId: 1 })
+  cluster.run('fenceSilentBrokers')
   t.same(
     Array.from(cluster.image.silences, ({ brokerId }) => brokerId),
     [2, 3],
   )
+})
+
+t.test('a process that has sent no heartbeat does not inherit the session of its predecessor', async (t) => {
+  const cluster = new TestCluster()
+  cluster.register(1, { hasLockedLogDirs: true })
+  t.match(cluster.register(1, { logDirs: ['new'] }), { brokerEpoch: Number })
+})
+
+t.test('a broker may shut down once the others have applied the last record of its handover', async (t) => {
+  const cluster = new TestCluster()
+  cluster.create('a', [[1, 2]])
+  cluster.beat(1, { wantShutDown: true })
+  const lastOffset = cluster.end - 1
+  const responseAt = (currentMetadataOffset: number): unknown => {
+    for (const id of [2, 3]) cluster.beat(id, { currentMetadataOffset })
+    return cluster.beat(1, { wantShutDown: true })
+  }
+  t.match(responseAt(lastOffset - 1), { shouldShutDown: false })
+  t.match(responseAt(lastOffset), { shouldShutDown: true })
 })
