@@ -1,6 +1,7 @@
 import t from 'tap'
 import { partitionHealth } from '../../src/operations/partitions/health.ts'
 import { comparedReplicas, waitingOf } from '../../src/operations/partitions/waiting.ts'
+import { logComparison } from '../../src/state/comparison.ts'
 import { isrConfirmation } from '../../src/state/isr-confirmation.ts'
 import { OfflineDirectory } from '../../src/state/offline-directory.ts'
 import { TestCluster } from './cluster.ts'
@@ -55,6 +56,45 @@ t.test('a broker with storage that stops leaves the ISR at once if all others ar
   t.same({ leader, leaderEpoch, isr }, { leader: 2, leaderEpoch: 1, isr: [2] })
 })
 
+t.test('a fenced broker does not keep one that stops in the ISR', async (t) => {
+  const cluster = new TestCluster({ haveStorage: true })
+  cluster.create('a', [[1, 2]])
+  cluster.beat(3, { wantFence: true })
+  cluster.upMs += 5_000
+  cluster.beat(2)
+  cluster.beat(1, { wantShutDown: true })
+  t.same(cluster.partition('a').isr, [2])
+})
+
+t.test(
+  'a broker of a release that only reports its logs leaves the ISR when its session expires',
+  async (t) => {
+    const cluster = new TestCluster()
+    const features = [...cluster.image.brokers.get(1)!.features, { ...logComparison, maxSupportedVersion: 1 }]
+    for (const id of [1, 2]) {
+      cluster.register(id, { hasLockedLogDirs: true, features })
+      cluster.beat(id)
+    }
+    cluster.create('a', [[1, 2]])
+    cluster.upMs += 10_000
+    cluster.beat(1)
+    cluster.run('fenceSilentBrokers')
+    t.same(cluster.partition('a').isr, [1])
+  },
+)
+
+for (const epoch of ['leaderEpoch', 'partitionEpoch'])
+  t.test(`an ISR change is refused if its ${epoch} is ahead of the controller`, async (t) => {
+    const cluster = new TestCluster()
+    cluster.create('a', [[1, 2]])
+    const epochs = { leaderEpoch: 0, partitionEpoch: 0, [epoch]: 1 }
+    const partitions = [{ partitionIndex: 0, ...epochs, newIsrWithEpochs: [{ brokerId: 1 }] }]
+    const topics = [{ topicId: cluster.partition('a').topicId, partitions }]
+    t.match(cluster.run('alterPartition', { ...identity(cluster, 1), topics }), {
+      topics: [{ partitions: [{ error: 'NOT_CONTROLLER' }] }],
+    })
+  })
+
 for (const [least, compared] of [
   [1, [1]],
   [2, [1, 2, 3]],
@@ -69,6 +109,38 @@ for (const [least, compared] of [
       t.same(comparedReplicas(cluster.image, cluster.partition('a')), compared)
     },
   )
+
+t.test('a comparison waits for a stopped replica in doubt, and includes running ones that lag', async (t) => {
+  const cluster = new TestCluster({ haveStorage: true })
+  cluster.create('a', [[1, 2, 3]])
+  cluster.sync('a', 0, [1])
+  for (const id of [1, 3]) cluster.beat(id, { wantFence: true })
+  doubt(cluster, 1)
+  t.same(comparedReplicas(cluster.image, cluster.partition('a')), [1, 2])
+})
+
+t.test('the only replica leads again after a crash, without a comparison', async (t) => {
+  const cluster = new TestCluster({ haveStorage: true })
+  cluster.create('a', [[1]])
+  cluster.register(1, { hasLockedLogDirs: true })
+  cluster.beat(1)
+  t.equal(cluster.partition('a').leader, 1)
+})
+
+t.test('a leader that reports its replica as damaged is replaced', async (t) => {
+  const cluster = new TestCluster({ haveStorage: true })
+  cluster.create('a', [[1, 2]])
+  assign(cluster, 1, OfflineDirectory.damaged)
+  t.equal(cluster.partition('a').leader, 2)
+})
+
+t.test('without a complete replica or logs to compare, a partition waits for its last leader', async (t) => {
+  const cluster = new TestCluster()
+  cluster.create('a', [[1, 2]])
+  cluster.sync('a', 0, [1])
+  cluster.register(1, { hasLockedLogDirs: true })
+  t.same(waitingOf(cluster.image, cluster.partition('a')).brokers, [1])
+})
 
 t.test('an unclean election prefers the last leader to a replica that was behind', async (t) => {
   const cluster = new TestCluster({ haveStorage: true })
@@ -113,6 +185,29 @@ t.test("a partition with an application's data waits for its stopped last leader
   t.same(waitingOf(cluster.image, cluster.partition('a')).brokers, [1])
 })
 
+t.test('a partition whose only replica is empty waits for that broker', async (t) => {
+  const cluster = new TestCluster()
+  const features = [...cluster.image.brokers.get(1)!.features, isrConfirmation]
+  cluster.create('a', [[1]])
+  cluster.upMs += 10_000
+  cluster.register(1, { features, logDirs: ['new'] })
+  t.same(waitingOf(cluster.image, cluster.partition('a')).brokers, [1])
+})
+
+t.test('a leader that confirms an unchanged ISR invalidates its earlier requests', async (t) => {
+  const cluster = new TestCluster()
+  const features = [...cluster.image.brokers.get(1)!.features, isrConfirmation]
+  cluster.register(1, { hasLockedLogDirs: true, features })
+  cluster.beat(1)
+  cluster.create('a', [[1, 2]])
+  const { topicId, leaderEpoch, partitionEpoch } = cluster.partition('a')
+  cluster.sync('a', 0, [1, 2])
+  const partitions = [{ partitionIndex: 0, leaderEpoch, partitionEpoch, newIsrWithEpochs: [{ brokerId: 1 }] }]
+  t.match(cluster.run('alterPartition', { ...identity(cluster, 1), topics: [{ topicId, partitions }] }), {
+    topics: [{ partitions: [{ error: 'INVALID_UPDATE_VERSION' }] }],
+  })
+})
+
 t.test('a replica stops counting as empty when its volume is mounted again', async (t) => {
   const cluster = new TestCluster()
   const features = [...cluster.image.brokers.get(2)!.features, isrConfirmation]
@@ -154,13 +249,15 @@ t.test(
     cluster.beat(1)
     const { topicId, leaderEpoch, partitionEpoch, replicas } = cluster.partition('a')
     t.same(replicas, [2, 1])
-    const newIsrWithEpochs = [{ brokerId: 2 }, { brokerId: 1 }]
-    const partitions = [
-      { partitionIndex: 0, leaderEpoch, partitionEpoch, leaderRecoveryState: 1, newIsrWithEpochs },
-    ]
-    t.match(cluster.run('alterPartition', { ...identity(cluster, 2), topics: [{ topicId, partitions }] }), {
-      topics: [{ partitions: [{ error: 'INVALID_REQUEST' }] }],
-    })
+    const whileRecovering = (isr: readonly number[]): unknown => {
+      const newIsrWithEpochs = isr.map((brokerId) => ({ brokerId }))
+      const partitions = [
+        { partitionIndex: 0, leaderEpoch, partitionEpoch, leaderRecoveryState: 1, newIsrWithEpochs },
+      ]
+      return cluster.run('alterPartition', { ...identity(cluster, 2), topics: [{ topicId, partitions }] })
+    }
+    t.match(whileRecovering([2, 1]), { topics: [{ partitions: [{ error: 'INVALID_REQUEST' }] }] })
+    t.match(whileRecovering([2]), { topics: [{ partitions: [{ isr: [2] }] }] })
     cluster.sync('a', 0, [2])
     t.same(cluster.partition('a').replicas, [2])
   },
@@ -178,6 +275,16 @@ t.test('a partition waits for its suspended replica, which leads again when it i
   t.equal(cluster.partition('a').leader, 1)
 })
 
+t.test('a suspended replica joins the ISR only after it is resumed', async (t) => {
+  const cluster = new TestCluster()
+  cluster.create('a', [[1, 2]])
+  assign(cluster, 2, OfflineDirectory.suspended)
+  t.match(cluster.sync('a', 0, [1, 2]), { topics: [{ partitions: [{ error: 'INELIGIBLE_REPLICA' }] }] })
+  assign(cluster, 2, 'directory 2')
+  cluster.sync('a', 0, [1, 2])
+  t.same(cluster.partition('a').isr, [1, 2])
+})
+
 t.test('a partition does not wait for a last leader that has restarted on an empty disk', async (t) => {
   const cluster = new TestCluster()
   const features = [...cluster.image.brokers.get(1)!.features, isrConfirmation]
@@ -188,4 +295,30 @@ t.test('a partition does not wait for a last leader that has restarted on an emp
   const { brokers, message } = waitingOf(cluster.image, cluster.partition('a'))
   t.same(brokers, [])
   t.match(message, /broker 1 may have none of them; start the last leader on its original disk/)
+  t.match(message, /unclean .* keeps only the data of broker 2/)
 })
+
+for (const [outcome, act, leader] of [
+  ['is not elected while another replica has data', () => undefined, -1],
+  [
+    'loses an unclean election to a replica with data',
+    (cluster) => cluster.run('electLeaders', { election: 'unclean', topicPartitions: null }),
+    2,
+  ],
+  [
+    'is elected once the replica with data is unregistered',
+    (cluster) => cluster.run('unregisterBroker', { brokerId: 2 }),
+    1,
+  ],
+] satisfies [string, (cluster: TestCluster) => unknown, number][])
+  t.test(`a last leader on an empty disk ${outcome}`, async (t) => {
+    const cluster = new TestCluster()
+    const features = [...cluster.image.brokers.get(1)!.features, isrConfirmation]
+    cluster.create('a', [[1, 2]])
+    cluster.sync('a', 0, [1])
+    cluster.upMs += 10_000
+    cluster.register(1, { features, logDirs: ['new'] })
+    cluster.beat(1)
+    act(cluster)
+    t.equal(cluster.partition('a').leader, leader)
+  })

@@ -92,6 +92,17 @@ for (const isHeld of [false, true]) {
   })
 }
 
+t.test('an unclean election fails, and accepts no held copy, while its broker is stopped', async (t) => {
+  const { cluster, partition, unregister, hold, elect, report } = moving()
+  hold()
+  unregister(2)
+  cluster.beat(1, { wantFence: true })
+  t.match(elect(), { topics: [{ partitions: [{ error: 'ELIGIBLE_LEADERS_NOT_AVAILABLE' }] }] })
+  cluster.beat(1)
+  report(1, 36)
+  t.equal(partition().leader, -1)
+})
+
 t.test('a topic that allows unclean elections does not wait for an original replica', async (t) => {
   const { partition, unregister, hold, report } = moving(
     [2],
