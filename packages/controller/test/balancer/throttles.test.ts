@@ -91,3 +91,27 @@ t.test(
     t.strictSame([throttles(cluster), cluster.status.moving], [[], 0])
   },
 )
+
+t.test('a move that gets another target leaves no throttle', async (t) => {
+  const cluster = draining(new BalancedCluster(range(4), { balancer }))
+  cluster.catchesUp = () => false
+  cluster.tick()
+  cluster.remove(cluster.partition('a').addingReplicas[0]!)
+  cluster.settle()
+  cluster.catchesUp = () => true
+  cluster.settle()
+  t.strictSame([cluster.replicasOn(2), throttles(cluster)], [0, []])
+})
+
+t.test("a controller with another rate replaces its predecessor's for the next move", async (t) => {
+  const before = draining()
+  before.catchesUp = () => false
+  before.tick()
+  const cluster = new BalancedCluster(range(3), { balancer: { throttleBytesPerSecond: 900 } })
+  cluster.state = before.state
+  cluster.failOver()
+  cluster.catchesUp = () => false
+  cluster.create('b', [[1, 2]])
+  cluster.settle()
+  t.ok(throttles(cluster).includes('3 follower 900'))
+})
