@@ -452,7 +452,10 @@ export class CommandExecutor {
   }
 
   #requestRetry(executed: readonly PendingCommand[]): void {
-    for (const waiting of executed) this.#pending.reply(waiting, notLeader)
+    for (const waiting of executed) {
+      if (!waiting.isOver) this.results.voided(waiting.request)
+      this.#pending.reply(waiting, notLeader)
+    }
   }
 }
 

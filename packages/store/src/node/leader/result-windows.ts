@@ -119,6 +119,14 @@ export class ResultWindows {
     this.#review(window)
   }
 
+  /** An execution is void. No response may ever take its result, and the next attempt must not wait for that room. */
+  voided({ session, sequence = 0 }: PendingCommand['request']): void {
+    const window = session && this.#windows.get(session.id)
+    if (window === undefined) return
+    this.#free(window, sequence)
+    this.#review(window)
+  }
+
   /** Every pending command has had its reply. */
   clear(): void {
     for (const window of this.#windows.values()) this.#end(window)

@@ -119,3 +119,22 @@ for (const [kind, megabytes] of [
     await ask(1, range(0, megabytes + 1))
     t.same(executed, range(0, megabytes + 1))
   })
+
+t.test('the result of a write that the log has refused holds no room', async (t) => {
+  const { writing, ask } = await setUp(t)
+  for (const id of range(0, 5)) writing.add(id)
+  const unanswered = async (session: number): Promise<number> => {
+    let left = range(0, 5)
+    for (let attempt = 0; attempt < 10 && left.length > 0; attempt++) {
+      const kinds = await Promise.race([ask(session, left), sleep(systemClock, 1_000)])
+      left = left.filter((_, index) => kinds?.[index] !== 'answered')
+      await sleep(systemClock, 300)
+    }
+    return left.length
+  }
+  const sessions = range(1, 21)
+  t.same(
+    await Promise.all(sessions.map(unanswered)),
+    sessions.map(() => 0),
+  )
+})
