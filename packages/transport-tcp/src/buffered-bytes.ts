@@ -25,9 +25,9 @@ export class BufferedBytes {
     return this.#bytes > this.#maxBytes / 8
   }
 
-  /** What one more response may take. It reaches zero at half of the limit, and a few peers that do not read hardly lower it. */
+  /** What one more response may take. By default, that is a whole frame up to half of the limit. */
   get spareBytes(): number {
-    return (this.#maxBytes / 2 - this.#bytes) / 8
+    return (this.#maxBytes - this.#bytes) / 16
   }
 
   add(connection: BufferingConnection): void {

@@ -114,7 +114,7 @@ for (const [kind, size] of [
     t.same(await Promise.all(sent.map(async (byte) => (await call(byte)).at(-1))), sent)
   })
 
-t.test('a response may fill a frame beside eight clients that each leave one unread', async (t) => {
+t.test('a response may fill a frame beside sixteen clients that each leave one unread', async (t) => {
   const frameBytes = 2 ** 24
   const buffered = new BufferedBytes(32 * frameBytes)
   const gate = new ConnectionGate({
@@ -124,8 +124,8 @@ t.test('a response may fill a frame beside eight clients that each leave one unr
     maxWriteQueueBytes: 4 * frameBytes,
     isCrowded: () => false,
   })
-  buffered.change(8 * frameBytes)
+  buffered.change(16 * frameBytes)
   t.ok(gate.roomBytes >= frameBytes)
-  buffered.change(8 * frameBytes)
-  t.equal(gate.roomBytes, 262_144, 'responses are small long before the listener closes connections')
+  buffered.change(15.75 * frameBytes)
+  t.equal(gate.roomBytes, 262_144, 'responses are small before the listener closes connections')
 })

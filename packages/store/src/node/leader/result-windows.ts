@@ -31,8 +31,9 @@ interface Window {
   isScheduled: boolean
 }
 
-/** A session alone gets half, which is four frames by default. Its deferred commands then run before their responses are due. */
-const maxTotalBytes = 134_217_728
+/** Four frames by default, so that the deferred commands of a distant caller run before their responses are due. */
+const maxSessionBytes = 67_108_864
+const maxTotalBytes = 268_435_456
 /** What a session may have however much the others hold. A caller that does not read therefore blocks no other. */
 const ownBytes = 262_144
 /** A session that has asked for nothing for this long gives up its room. */
@@ -134,7 +135,7 @@ export class ResultWindows {
 
   #hasRoom({ bytes }: Window): boolean {
     // A session takes at most half of the free room, so that a few callers that have died do not hold all of it.
-    return bytes < Math.max(ownBytes, maxTotalBytes - this.#bytes)
+    return bytes < Math.min(maxSessionBytes, Math.max(ownBytes, maxTotalBytes - this.#bytes))
   }
 
   #acknowledge(window: Window, acknowledged: number): void {

@@ -48,14 +48,14 @@ async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name
       left = left.filter((_, index) => kinds[index] === 'pending')
     }
   }
-  return { store, executed, writing, ask, collect }
+  return { store, node, executed, writing, ask, collect }
 }
 
 t.test('callers that collect nothing take limited room, and lock out no other', async (t) => {
   const { executed, ask } = await setUp(t, { maxPendingCommands: 200 })
   for (const session of [1, 2, 3]) await ask(session, range(0, 200))
   await sleep(systemClock, 1_000)
-  t.ok(executed.length < 400, `${executed.length} of 600 were executed`)
+  t.ok(executed.length < 450, `${executed.length} of 600 were executed`)
   t.same(await ask(4, [0]), ['answered'])
 })
 
@@ -97,9 +97,9 @@ t.test('a command that has used a memory keeps its result', async (t) => {
 
 t.test('callers that have died in a burst leave the others their share', async (t) => {
   const { ask } = await setUp(t)
-  for (const session of [1, 2]) await ask(session, range(0, 100))
+  for (const session of [1, 2, 3]) await ask(session, range(0, 200))
   await sleep(systemClock, 1_000)
-  t.same(new Set(await ask(3, range(0, 8))), new Set(['answered']))
+  t.same(new Set(await ask(4, range(0, 15))), new Set(['answered']))
 })
 
 t.test('writes that return no more than their input are not deferred', async (t) => {
@@ -121,20 +121,16 @@ for (const [kind, megabytes] of [
   })
 
 t.test('the result of a write that the log has refused holds no room', async (t) => {
-  const { writing, ask } = await setUp(t)
-  for (const id of range(0, 5)) writing.add(id)
-  const unanswered = async (session: number): Promise<number> => {
-    let left = range(0, 5)
-    for (let attempt = 0; attempt < 10 && left.length > 0; attempt++) {
-      const kinds = await Promise.race([ask(session, left), sleep(systemClock, 1_000)])
-      left = left.filter((_, index) => kinds?.[index] !== 'answered')
-      await sleep(systemClock, 300)
-    }
-    return left.length
-  }
-  const sessions = range(1, 21)
-  t.same(
-    await Promise.all(sessions.map(unanswered)),
-    sessions.map(() => 0),
-  )
+  const { store, node, writing, ask, collect } = await setUp(t)
+  const ids = range(0, 70)
+  for (const id of ids) writing.add(id)
+  const kinds = await ask(1, ids)
+  // The deferred writes run next, when no request waits for their replies.
+  const refusals = t.capture(node.parts.ordering, 'append', () => false)
+  await sleep(systemClock, 1_000)
+  t.ok(refusals.calls.length > 0)
+  refusals.restore()
+  const left = ids.filter((id) => kinds[id] === 'pending')
+  await Promise.race([collect(1, left), sleep(systemClock, 10_000)])
+  t.equal(store.image.rows.size, ids.length)
 })
