@@ -5,6 +5,7 @@ import type { Effect } from '../../src/core/effects.ts'
 import type { BatchesSent, Event } from '../../src/core/events.ts'
 import type { VoterHistoryStart } from '../../src/core/voters/voter-history.ts'
 import type { FetchResponse, NamedVoter, RaftRequest, RaftResponse } from '../../src/messages.ts'
+import type { DeliveryFailure } from '../../src/ports.ts'
 
 /** A core at node 1 of voters 1, 2 and 3, unless told otherwise, with its effects at hand. Its time only moves with `at`. */
 export class CoreHarness {
@@ -28,6 +29,10 @@ export class CoreHarness {
       readonly nowMs?: number
       /** The newest snapshot; the log is empty behind it. */
       readonly snapshot?: SnapshotId
+      /** The offset of the checkpoint that the state machine has resumed. */
+      readonly resumedAt?: number
+      /** Whether the log can store an abstention. @default it cannot */
+      readonly acceptsAbstention?: () => boolean
     } = {},
   ) {
     const config: CoreConfig = {
@@ -56,8 +61,9 @@ export class CoreHarness {
     const { history = { base: namedVoters(...voters), isRecorded: true, records: [] } } = start
     const quorum = history.isRecorded && history.quorumId === undefined ? { quorumId: 'q' } : {}
     const hardState = { epoch: 0, ...quorum, ...start.hardState }
-    this.core = new Core({ config, hardState, log, snapshot, random }, this.#time())
-    this.step({ type: 'begin', voters: { ...quorum, ...history } })
+    const { acceptsAbstention, resumedAt } = start
+    this.core = new Core({ config, hardState, log, snapshot, random, acceptsAbstention }, this.#time())
+    this.step({ type: 'begin', voters: { ...quorum, ...history }, resumedAt })
   }
 
   /** One event, and the effects it has. Writes stay pending until `write` is told to finish. */
@@ -130,9 +136,12 @@ export class CoreHarness {
 
   /** Answers the newest request to `from` among `effects`. */
   answer(effects: readonly Effect[], from: number, response: RaftResponse): Effect[] {
-    const request = effects.findLast((effect) => effect.type === 'request' && effect.to === from)
-    if (request?.type !== 'request') throw new Error(`nothing was asked of node ${from}`)
-    return this.step({ type: 'response', correlationId: request.correlationId, response })
+    return this.step({ type: 'response', correlationId: newestRequest(effects, from), response })
+  }
+
+  /** Fails the newest request to `to` among `effects`. */
+  fail(effects: readonly Effect[], to: number, reason: DeliveryFailure): Effect[] {
+    return this.step({ type: 'failure', correlationId: newestRequest(effects, to), reason })
   }
 
   /** A fetch of `replica`, acknowledging everything before `fetchOffset`. */
@@ -160,6 +169,13 @@ export class CoreHarness {
   #time(): { now: number; wallTime: number } {
     return { now: this.nowMs, wallTime: this.nowMs }
   }
+}
+
+/** The correlation id of the newest request to `to` among `effects`. */
+function newestRequest(effects: readonly Effect[], to: number): number {
+  const request = effects.findLast((effect) => effect.type === 'request' && effect.to === to)
+  if (request?.type !== 'request') throw new Error(`nothing was asked of node ${to}`)
+  return request.correlationId
 }
 
 /** Node 2 asks node 1 for its vote, on whichever disk that is, with an empty log. */

@@ -78,3 +78,33 @@ t.test('a leader that resigned names no leader', async (t) => {
   node.step({ type: 'resign' })
   t.equal(namedTo(node), undefined)
 })
+
+t.test('a late response from an earlier epoch does not bring its leader back', async (t) => {
+  const node = new CoreHarness({ hardState: { epoch: 1 } })
+  const asked = node.at(node.core.deadlineMs)
+  node.follow(2)
+  node.answer(asked, 3, { type: 'vote', epoch: 1, leaderId: 3, granted: false })
+  t.match(node.core, { role: 'follower', epoch: 2, leaderId: 2 })
+})
+
+t.test('a voter that requests pre-votes follows a new leader as soon as a response names it', async (t) => {
+  const node = new CoreHarness()
+  node.follow(1)
+  const asked = node.at(2_000)
+  node.answer(asked, 3, { type: 'vote', error: 'FENCED_LEADER_EPOCH', epoch: 2, leaderId: 3, granted: false })
+  t.match(node.core, { role: 'follower', epoch: 2, leaderId: 3 })
+})
+
+t.test(
+  'a leader’s announcement is accepted by a voter that joined later, and by no other disk',
+  async (t) => {
+    const announcement = requests(new CoreHarness().lead()).findLast(({ to }) => to === 2)!.request
+    const leaderOf = (directoryId: string, isJoiner: boolean) => {
+      const node = new CoreHarness({ config: { id: 2, directoryId, isJoiner } })
+      node.request(announcement)
+      return node.core.leaderId
+    }
+    t.equal(leaderOf('d2', true), 1)
+    t.equal(leaderOf('new', false), undefined)
+  },
+)

@@ -144,6 +144,17 @@ t.test('a log whose quorum never committed yields to the established quorum', as
   t.equal(node.core.quorumId, 'b')
 })
 
+t.test('a log whose quorum never committed starts no election once another quorum refuses it', async (t) => {
+  const records = [{ offset: 1, quorumId: 'a', voters: namedVoters(1, 2, 3) }]
+  const epochs = [{ epoch: 1, startOffset: 0 }]
+  const node = new CoreHarness({ history: { ...nothing, records }, endOffset: 2, epochs })
+  const asked = node.at(node.core.deadlineMs)
+  const error = 'INCONSISTENT_QUORUM_ID'
+  node.answer(asked, 2, { type: 'vote', error, epoch: 7, quorumId: 'b', granted: false })
+  node.answer(asked, 3, { type: 'vote', epoch: 1, granted: true })
+  t.match(node.core, { quorumId: 'b', role: 'unattached', epoch: 1 })
+})
+
 t.test('a snapshot records its quorum', async (t) => {
   const snapshot = { endOffset: 5, epoch: 3 }
   const node = new CoreHarness({

@@ -204,3 +204,71 @@ t.test(
     t.ok(votesAfter(1) > 0)
   },
 )
+
+t.test('a voter withdraws its abstention in the write that completes its log', async (t) => {
+  const history = { base: [{ id: 1 }, { id: 2 }, { id: 3 }], isRecorded: true, records: [] }
+  const node = new CoreHarness({ history, acceptsAbstention: () => true })
+  const prefix = node.answer(node.follow(1), 2, fetched(1, [batch(0, 1)], 2))
+  t.ok(writes(prefix)[0]?.hardState?.vote, 'it abstains while it lacks a committed record')
+  const fetching = node.written(prefix)
+  node.written(node.step({ type: 'checkpoint' }))
+  const [rest] = writes(node.answer(fetching, 2, fetched(1, [batch(1, 1)], 2)))
+  t.same(rest?.hardState, { epoch: 1, highWatermark: 1, quorumId: 'q' })
+})
+
+t.test('the pause after a lost election doubles, up to its limit', async (t) => {
+  const node = new CoreHarness()
+  const pauses = Array.from({ length: 6 }, () => {
+    const asked = node.at(node.core.deadlineMs)
+    for (const voter of [2, 3]) node.answer(asked, voter, { type: 'vote', epoch: 0, granted: false })
+    return node.core.deadlineMs - node.nowMs
+  })
+  t.same(pauses, [50, 100, 200, 400, 500, 500])
+})
+
+t.test('of two voters that request pre-votes, the longer log wins, and then the lower id', async (t) => {
+  const node = new CoreHarness({
+    endOffset: 5,
+    epochs: [{ epoch: 1, startOffset: 0 }],
+    hardState: { epoch: 2 },
+  })
+  node.at(node.core.deadlineMs)
+  const grants = (lastEpoch: number, endOffset: number): boolean =>
+    granted(node.request(vote({ epoch: 2, preVote: true, lastEpoch, endOffset })))
+  t.notOk(grants(1, 5), 'an equal log')
+  t.ok(grants(1, 6), 'a longer log')
+  t.ok(grants(2, 5), 'a log that ends in a later epoch')
+})
+
+t.test('a follower stays with its leader after it refuses a pre-vote to a shorter log', async (t) => {
+  const node = new CoreHarness({ endOffset: 5, epochs: [{ epoch: 1, startOffset: 0 }] })
+  node.follow(1)
+  t.notOk(granted(node.request(vote({ candidateId: 3, preVote: true }))))
+  node.at(1_000)
+  t.match(node.core, { role: 'follower', leaderId: 2 })
+})
+
+t.test('a follower that has not voted refuses a late candidate of its leader’s epoch', async (t) => {
+  const node = new CoreHarness()
+  node.follow(1)
+  t.notOk(granted(node.request(vote({ candidateId: 3, candidateDirectoryId: 'd3' }))))
+  t.match(node.core, { role: 'follower', leaderId: 2 })
+})
+
+t.test('a late response does not make a voter compete with the candidate that it voted for', async (t) => {
+  const node = new CoreHarness()
+  const asked = node.at(node.core.deadlineMs)
+  t.ok(granted(node.request(vote())))
+  node.answer(asked, 3, { type: 'vote', epoch: 0, granted: false })
+  t.same(requests(node.at(node.nowMs + 999)), [])
+})
+
+t.test('an unfit voter lets the others go first, and then starts its own election', async (t) => {
+  const node = new CoreHarness()
+  node.follow(1)
+  node.step({ type: 'fitness', isFit: false })
+  t.same(requests(node.at(2_000)), [])
+  t.ok(granted(node.request(vote({ candidateId: 3, preVote: true }))))
+  node.at(2_500)
+  t.equal(node.core.role, 'prospective')
+})

@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { Effect } from '../../../src/core/effects.ts'
-import type { VoteResponse } from '../../../src/messages.ts'
+import type { VoteRequest, VoteResponse } from '../../../src/messages.ts'
 import { CoreHarness, namedVoters, replies, requests, voteRequest, writes } from '../harness.ts'
 
 /** A voter whose log is empty and names nobody. */
@@ -82,4 +82,29 @@ t.test('nor does it help others to begin one, also after a restart', async (t) =
   }
   const withLog = { ...voteRequest, quorumId: 'a', epoch: 5, lastEpoch: 4, endOffset: 9 }
   t.match(replies(node.request(withLog)), [{ granted: true }], 'a log of that quorum has its vote')
+})
+
+t.test('an empty majority reports the voter that it waits for', async (t) => {
+  const node = emptyVoter()
+  const asked = stand(node)
+  node.answer(asked, 2, granted)
+  node.fail(asked, 3, 'refused')
+  t.same(node.core.awaitedVoters, [3])
+  stand(node)
+  node.answer(stand(node), 2, refused)
+  t.same(node.core.awaitedVoters, [], 'until it finds that a quorum exists')
+})
+
+t.test('a bootstrap is held up only by a request of an existing quorum for another disk', async (t) => {
+  const { quorumId: _, ...ofNoQuorum } = voteRequest
+  const grantsAfter = (request: VoteRequest): boolean => {
+    const node = emptyVoter()
+    node.fail(stand(node), 3, 'refused')
+    node.request({ ...request, epoch: 0, preVote: true })
+    const [reply] = replies(node.request({ ...ofNoQuorum, epoch: 1, preVote: true }))
+    return reply?.type === 'vote' && reply.granted
+  }
+  t.notOk(grantsAfter({ ...voteRequest, voterDirectoryId: 'old' }))
+  t.ok(grantsAfter({ ...ofNoQuorum, voterDirectoryId: 'old' }), 'a request without a quorum')
+  t.ok(grantsAfter(voteRequest), 'a request for this disk')
 })

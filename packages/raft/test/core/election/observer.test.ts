@@ -1,6 +1,6 @@
 import t from 'tap'
 import { seededRandom } from '../../../src/testing/index.ts'
-import { CoreHarness } from '../harness.ts'
+import { CoreHarness, requests } from '../harness.ts'
 
 t.test('an observer whose leader is silent probes all other nodes first', async (t) => {
   const nobody = { type: 'fetch', error: 'NOT_LEADER', epoch: 1, highWatermark: 0, batches: [] } as const
@@ -35,4 +35,10 @@ t.test('an observer probes a silent leader again if no other node knows a leader
     effects = observer.at(observer.nowMs + 20)
   }
   t.ok(asked.has(2))
+})
+
+t.test('an observer keeps probing its only contact after that has failed to respond', async (t) => {
+  const observer = new CoreHarness({ voters: [2], config: { id: 7, directoryId: 'd7', contacts: [2] } })
+  observer.fail(observer.at(0), 2, 'timeout')
+  t.match(requests(observer.at(20)), [{ to: 2, request: { type: 'fetch' } }])
 })
