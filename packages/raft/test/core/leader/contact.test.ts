@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { Effect } from '../../../src/core/effects.ts'
-import { CoreHarness } from '../harness.ts'
+import { CoreHarness, replies } from '../harness.ts'
 
 const fetch = { type: 'fetch', clusterId: 'c', replicaId: 2, fetchOffset: 0, lastFetchedEpoch: 0 } as const
 
@@ -42,4 +42,61 @@ t.test('a fetch that the leader held for an identity check counts from its arriv
   leader.at(arrivedMs + 100)
   leader.answer(held, 2, { type: 'begin-quorum-epoch', epoch, leaderId: 1, incarnation: 2 })
   t.match(leader.core.progress, [{ id: 2, incarnation: 2, lastFetchMs: arrivedMs }])
+})
+
+t.test('a leader lists a stopped voter indefinitely, and a stopped observer for five minutes', async (t) => {
+  const leader = new CoreHarness()
+  leader.lead()
+  const listedAfter = (seconds: number): number[] => {
+    for (let second = 0; second < seconds; second += 1) {
+      leader.fetchFrom(2, 1, 1)
+      leader.at(leader.nowMs + 1_000)
+    }
+    return leader.core.progress.map(({ id }) => id).toSorted((a, b) => a - b)
+  }
+  leader.fetchFrom(3, 1, 1)
+  leader.fetchFrom(9, 1, 1)
+  t.same(listedAfter(295), [2, 3, 9])
+  t.same(listedAfter(10), [2, 3])
+})
+
+t.test('anonymous observers are not listed, and do not release each other’s fetches', async (t) => {
+  const leader = new CoreHarness()
+  leader.lead()
+  leader.fetchFrom(-1, 1, 1)
+  t.same(replies(leader.fetchFrom(-1, 1, 1)), [], 'two of them would otherwise fetch in a loop')
+  t.same(leader.core.progress, [])
+})
+
+t.test('a fetch that was overtaken in its stream does not undo an acknowledgement', async (t) => {
+  const leader = new CoreHarness({ config: { pipelinesFetches: true } })
+  leader.lead()
+  const sender = { replicaDirectoryId: 'd2', incarnation: 1, stream: 1 }
+  const request = { ...fetch, ...sender, epoch: 1, highWatermark: 0, maxWaitMs: 500, readRound: 0 }
+  leader.request({ ...request, fetchOffset: 1, lastFetchedEpoch: 1 })
+  leader.request(request)
+  t.match(leader.core.progress, [{ id: 2, endOffset: 1 }])
+})
+
+t.test('a second process is checked also before the voter’s directory is recorded', async (t) => {
+  const history = { base: [{ id: 1 }, { id: 2 }, { id: 3 }], isRecorded: true, records: [] }
+  const leader = new CoreHarness({ history })
+  leader.lead()
+  const request = {
+    ...fetch,
+    epoch: 1,
+    highWatermark: 0,
+    replicaDirectoryId: 'd2',
+    maxWaitMs: 0,
+    readRound: 0,
+  }
+  leader.request({ ...request, incarnation: 1 })
+  const held = leader.request({ ...request, incarnation: 2 })
+  const effects = leader.answer(held, 2, {
+    type: 'begin-quorum-epoch',
+    epoch: 1,
+    leaderId: 1,
+    incarnation: 1,
+  })
+  t.match(replies(effects), [{ error: 'DUPLICATE_PROCESS' }])
 })

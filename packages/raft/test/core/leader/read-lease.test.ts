@@ -167,3 +167,17 @@ t.test('a node that was in no epoch yet promised nothing', async (t) => {
   const node = new CoreHarness({ config: { readLease } })
   t.match(replies(voteFor(node, 1, false)), [{ granted: true }])
 })
+
+t.test('the promises of half of the voters are not a lease', async (t) => {
+  const node = new CoreHarness({ config: { readLease } })
+  node.lead()
+  node.fetchFrom(2, 1, 1)
+  fetchWithLease(node, 4, 1, roundIn(fetchWithLease(node, 4, 0, 0)))
+  const voter = { id: 4, directoryId: 'd4' }
+  node.step({ type: 'change-voters', changeId: 1, kind: 'add', voter, timeoutMs: 1_000 })
+  t.equal(node.core.voterHistory.voters.length, 4)
+  t.notOk(
+    node.step({ type: 'read', readId: 1 }).some(({ type }) => type === 'read-index'),
+    'nodes 2 and 3 do not know of node 4, and can elect one of themselves',
+  )
+})

@@ -10,6 +10,14 @@ function endQuorumEpoch(preferredSuccessors: readonly number[]): EndQuorumEpochR
   return { type: 'end-quorum-epoch', clusterId: 'c', epoch: 1, leaderId: 2, preferredSuccessors }
 }
 
+/** Whether `node` grants a pre-vote to a candidate whose log is up to date. */
+function grantsPreVote(node: CoreHarness, candidateId: number): boolean {
+  const [reply] = replies(
+    node.request({ ...voteRequest, candidateId, preVote: true, lastEpoch: 1, endOffset: 1 }),
+  )
+  return reply?.type === 'vote' && reply.granted
+}
+
 t.test(
   'a leader resigns for the chosen voter as soon as that one holds everything and it is committed',
   async (t) => {
@@ -97,6 +105,34 @@ t.test('the other voters leave the successor a head start, and ask for pre-votes
   node.at(startMs)
   t.equal(node.core.role, 'prospective')
 })
+
+t.test('a voter helps only the target of a transfer, for half an election timeout', async (t) => {
+  const node = new CoreHarness({ voters: [1, 2, 3, 4] })
+  const fetching = node.follow(1)
+  node.confirmed(endQuorumEpoch([3]))
+  node.fail(fetching, 2, 'refused')
+  t.notOk(grantsPreVote(node, 4))
+  t.ok(grantsPreVote(node, 3))
+  node.at(499)
+  t.equal(node.core.role, 'follower')
+  node.at(600)
+  t.equal(node.core.role, 'prospective')
+})
+
+for (const failure of ['is unreachable', 'refuses'])
+  t.test(`a resigning leader names the other voters if the target ${failure}`, async (t) => {
+    const node = new CoreHarness()
+    node.lead()
+    node.fetchFrom(3, 1, 1)
+    const resigned = node.step({ type: 'transfer', to: 3 })
+    t.notOk(grantsPreVote(node, 2))
+    const effects =
+      failure === 'refuses'
+        ? node.answer(resigned, 3, { type: 'end-quorum-epoch', error: 'SHUTTING_DOWN', epoch: 1 })
+        : node.fail(resigned, 3, 'refused')
+    t.match(requests(effects), [{ to: 2, request: { type: 'end-quorum-epoch', preferredSuccessors: [2] } }])
+    t.ok(grantsPreVote(node, 2))
+  })
 
 t.test('the resignation of an old leader is ignored while another is followed', async (t) => {
   const node = new CoreHarness()

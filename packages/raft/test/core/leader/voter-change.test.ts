@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { Effect } from '../../../src/core/effects.ts'
 import type { VoterChangeRequest } from '../../../src/core/events.ts'
-import { CoreHarness, namedVoters, requests, writes } from '../harness.ts'
+import { CoreHarness, fetched, namedVoters, replies, requests, writes } from '../harness.ts'
 
 type Step = readonly Effect[]
 
@@ -202,4 +202,41 @@ t.test('the first leader writes down the voters, and fills in directories as it 
   t.same(records(node.fetchFrom(3, 2, 1)), [], 'one set of voters after the other')
   node.fetchFrom(3, 3, 1)
   t.same(node.core.voterHistory.voters, namedVoters(1, 2, 3))
+})
+
+t.test('a voters record is sent at once to the followers that wait', async (t) => {
+  const node = settled()
+  t.match(
+    change(node, 'remove', 3).filter(({ type }) => type === 'reply-batches'),
+    [{ from: 1 }],
+  )
+})
+
+t.test('a removal that needs a majority does not wait for held fetches to time out', async (t) => {
+  const node = settled()
+  node.nowMs += 1
+  t.match(replies(change(node, 'remove', 3, { needsMajority: true })), [{ type: 'fetch' }])
+  t.same(idsOf(node), [1, 2, 3])
+  node.fetchFrom(2, 1, 1)
+  t.same(idsOf(node), [1, 2])
+})
+
+t.test('a leader records directories also if the log names none of them', async (t) => {
+  const history = { base: [{ id: 1 }, { id: 2 }, { id: 3 }], isRecorded: true, records: [] }
+  const node = new CoreHarness({ history })
+  node.lead()
+  node.fetchFrom(2, 1, 1)
+  t.same(node.core.voterHistory.voters, [voter(1), voter(2), { id: 3 }])
+})
+
+t.test('a node is a voter again once the record that removed it is truncated', async (t) => {
+  const history = {
+    base: namedVoters(1, 2, 3),
+    isRecorded: true,
+    records: [{ offset: 1, voters: namedVoters(2, 3) }],
+  }
+  const node = new CoreHarness({ history, endOffset: 2, epochs: [{ epoch: 1, startOffset: 0 }] })
+  t.notOk(node.core.isVoter)
+  node.answer(node.follow(2), 2, { ...fetched(2, []), divergingEpoch: { epoch: 1, endOffset: 1 } })
+  t.ok(node.core.isVoter)
 })
