@@ -1,5 +1,6 @@
 import t, { type Test } from 'tap'
 import type { Effect } from '../../src/core/effects.ts'
+import { refusal } from '../../src/core/refusals.ts'
 import type { RaftRequest } from '../../src/messages.ts'
 import { batch, CoreHarness, fetched, replies, requests, voteRequest, writes } from './harness.ts'
 
@@ -54,9 +55,45 @@ t.test('one message does not use up the epochs that elections need', async (t) =
   t.equal(node.core.epoch, 2 ** 20, 'a recovery leaves out a million')
 })
 
+t.test('peers can raise the epoch only at a limited rate, but always by one', async (t) => {
+  const node = new CoreHarness()
+  node.written(node.request({ ...voteRequest, epoch: 2 ** 22 }))
+  assertRefused(t, node.request({ ...voteRequest, epoch: 2 ** 22 + 2 }))
+  const epoch = 2 ** 22 + 1
+  node.answer(node.follow(2 ** 22), 2, refusal('fetch', { error: 'FENCED_LEADER_EPOCH', epoch }, 0))
+  t.equal(node.core.epoch, epoch)
+})
+
+t.test('a new node does not adopt an epoch that would leave too few for elections', async (t) => {
+  const node = new CoreHarness()
+  node.answer(node.at(node.core.deadlineMs), 2, { type: 'vote', epoch: 2 ** 32 - 1, granted: false })
+  t.equal(node.core.epoch, 0)
+})
+
 t.test('a vote for a node whose id no log can hold is refused', async (t) => {
   const node = new CoreHarness()
   assertRefused(t, node.request({ ...voteRequest, candidateId: 2 ** 31 }))
+})
+
+t.test('a candidate whose log ends after its own epoch is refused', async (t) => {
+  assertRefused(t, new CoreHarness().request({ ...voteRequest, epoch: 1, lastEpoch: 2, endOffset: 1 }))
+})
+
+t.test('a fetch cannot confirm a read round that has not begun', async (t) => {
+  const node = new CoreHarness()
+  node.lead()
+  assertRefused(t, node.fetchFrom(2, 1, 1, 5))
+})
+
+t.test('a vote does not count if it is granted in another epoch, or with an error', async (t) => {
+  for (const wrong of [{ epoch: 0 }, { epoch: 1, error: 'SHUTTING_DOWN' }] as const) {
+    const node = new CoreHarness()
+    const stood = node.answer(node.at(node.core.deadlineMs), 2, { type: 'vote', epoch: 0, granted: true })
+    node.written(stood)
+    const effects = node.answer(stood, 2, { type: 'vote', granted: true, ...wrong })
+    t.match(effects, [{ type: 'warning', code: 'INVALID_RESPONSE' }])
+    t.equal(node.core.role, 'candidate')
+  }
 })
 
 t.test('an answer that names another leader of the epoch is as good as none', async (t) => {

@@ -28,6 +28,18 @@ t.test('a starting node knows its high watermark, and applies up to it without a
   t.equal(node.core.highWatermark, 3)
 })
 
+t.test('a node never truncates the records of a checkpoint that it has resumed', async (t) => {
+  const node = new CoreHarness({
+    endOffset: 5,
+    epochs,
+    hardState: { epoch: 1, highWatermark: 1 },
+    resumedAt: 4,
+  })
+  const divergingEpoch = { epoch: 1, endOffset: 3 }
+  t.same(writes(node.answer(node.follow(2), 2, { ...fetched(2, []), divergingEpoch })), [])
+  t.match(node.core, { highWatermark: 4, endOffset: 5 })
+})
+
 for (const [what, answer] of Object.entries(answers)) {
   t.test(`a node stops instead of discarding committed records for a ${what}`, async (t) => {
     const node = new CoreHarness({ endOffset: 5, epochs, hardState: { epoch: 1, highWatermark: 3 } })
@@ -38,6 +50,22 @@ for (const [what, answer] of Object.entries(answers)) {
     t.equal(node.core.endOffset, 5)
   })
 }
+
+t.test('a response that would stop a node counts only until the next valid one', async (t) => {
+  const node = new CoreHarness({ endOffset: 5, epochs, hardState: { epoch: 1, highWatermark: 3 } })
+  let fetching = node.follow(2)
+  for (let round = 0; round < 10; round += 1) {
+    t.same(types(node.answer(fetching, 2, answers.divergence)), ['warning'])
+    fetching = node.answer(node.at(node.nowMs + 300), 2, fetched(2, [], 3))
+  }
+})
+
+t.test('a divergence in an epoch before the node’s snapshot is not obeyed', async (t) => {
+  const node = new CoreHarness({ snapshot: { endOffset: 5, epoch: 1 } })
+  t.match(node.answer(node.follow(2), 2, answers.divergence), [
+    { type: 'warning', message: /would discard committed records/ },
+  ])
+})
 
 t.test('uncommitted records are still truncated', async (t) => {
   const node = new CoreHarness({ endOffset: 5, epochs, hardState: { epoch: 1, highWatermark: 3 } })

@@ -1,5 +1,8 @@
+import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { heldByMajority } from '../../src/core/voters/quorum.ts'
+import { Outcomes, WatchedProposal } from '../../src/driver/proposals/outcomes.ts'
+import type { FetchResponse } from '../../src/messages.ts'
 import { batch, CoreHarness, fetched, replies, requests, writes } from './harness.ts'
 
 const payload = { payload: new Uint8Array([1]), count: 1, attributes: 0, timestampMs: 0 }
@@ -182,4 +185,47 @@ t.test('an observer finds the leader by asking a voter', async (t) => {
   const effects = node.answer(asked, question?.to ?? 0, answer)
   t.equal(node.core.role, 'follower')
   t.match(requests(node.written(effects)), [{ to: leaderId, request: { type: 'fetch', epoch: 3 } }])
+})
+
+t.test('a follower pauses between fetches only if early responses keep bringing nothing', async (t) => {
+  const pauses = (response: (index: number) => FetchResponse): boolean => {
+    const node = new CoreHarness({ endOffset: 20, epochs: [{ epoch: 1, startOffset: 0 }] })
+    let effects = node.follow(1)
+    for (let index = 0; index < 20; index += 1) {
+      effects = node.answer(effects, 2, response(index))
+      effects.push(...node.written(effects))
+      if (requests(effects).length === 0) return true
+    }
+    return false
+  }
+  t.ok(
+    pauses(() => fetched(1, [])),
+    'nothing',
+  )
+  t.notOk(
+    pauses((index) => fetched(1, [batch(20 + index, 1)])),
+    'batches',
+  )
+  t.notOk(
+    pauses((index) => fetched(1, [], index + 1)),
+    'commits',
+  )
+  t.notOk(
+    pauses((index) => ({ ...fetched(1, []), readRound: index + 1 })),
+    'read rounds',
+  )
+})
+
+t.test('a proposal that the next leader’s first record replaced is not taken for committed', async (t) => {
+  const epochs = [
+    { epoch: 1, startOffset: 0 },
+    { epoch: 2, startOffset: 3 },
+  ]
+  const { core } = new CoreHarness({ endOffset: 5, epochs })
+  const outcomes = new Outcomes(manualClock(), 100, core)
+  outcomes.applied(5)
+  const outcomeAt = (offset: number) =>
+    new WatchedProposal(outcomes, { epoch: 1, baseOffset: offset, lastOffset: offset }).outcome
+  t.match(await outcomeAt(2), { status: 'committed' })
+  t.match(await outcomeAt(3), { status: 'rejected', error: { code: 'RAFT_OVERWRITTEN' } })
 })

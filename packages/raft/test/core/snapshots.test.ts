@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { Effect } from '../../src/core/effects.ts'
 import type { SnapshotChunk } from '../../src/messages.ts'
-import { batch, CoreHarness, fetched, replies, requests, writes } from './harness.ts'
+import { batch, CoreHarness, fetched, namedVoters, replies, requests, writes } from './harness.ts'
 
 const id = { endOffset: 10, epoch: 3 }
 
@@ -187,4 +187,140 @@ t.test('a leader never installs, whatever completes on its disk', async (t) => {
     preVote: false,
   })
   t.same(harness.step({ type: 'snapshot-complete', snapshotId: id, named: undefined }), [])
+})
+
+t.test('a voter that is told to fetch a snapshot counts for check-quorum', async (t) => {
+  const harness = cutLeader()
+  harness.at(harness.nowMs + 2_000)
+  harness.fetchFrom(2, 9, 3)
+  harness.at(harness.nowMs + 2_000)
+  t.equal(harness.core.role, 'leader')
+})
+
+t.test('the voters of an installed snapshot are recorded in the next snapshot', async (t) => {
+  const { harness } = pulling()
+  const voters = namedVoters(1, 2, 7)
+  harness.step({ type: 'snapshot-complete', snapshotId: id, named: { voters, quorumId: 'q' } })
+  t.match(harness.core.voterHistory.at(id.endOffset), { base: voters, isRecorded: true, quorumId: 'q' })
+})
+
+t.test('a chunk that does not continue the transfer is not stored, and the transfer restarts', async (t) => {
+  const chunks = {
+    'no bytes': chunk(4, 0, 6),
+    'a gap': chunk(5, 1, 6),
+    'bytes after the end': chunk(4, 3, 6),
+    'another size': chunk(4, 2, 7),
+    'another timestamp': { ...chunk(4, 2, 6), timestampMs: 1 },
+    'another snapshot': { ...chunk(4, 2, 6), snapshotId: { ...id, epoch: 4 } },
+  }
+  for (const [what, wrong] of Object.entries(chunks)) {
+    const { harness, effects } = pulling()
+    harness.answer(effects, 2, { type: 'fetch-snapshot', epoch: 5, chunk: chunk(0, 4, 6) })
+    const next = harness.step({ type: 'snapshot-stored', snapshotId: id, position: 4 })
+    const refused = harness.answer(next, 2, { type: 'fetch-snapshot', epoch: 5, chunk: wrong })
+    t.match(refused, [{ type: 'drop-received' }, { request: { type: 'fetch' } }], what)
+  }
+})
+
+t.test('a corrupt snapshot is fetched again from its start, after a pause', async (t) => {
+  const { harness, effects } = pulling()
+  harness.answer(effects, 2, { type: 'fetch-snapshot', epoch: 5, chunk: chunk(0, 6, 6) })
+  t.same(harness.step({ type: 'snapshot-refused', snapshotId: id }), [])
+  const named = harness.answer(harness.at(20), 2, { ...fetched(5, []), snapshotId: id })
+  t.match(named, [{ type: 'receive-snapshot', snapshotId: id }])
+})
+
+t.test('a late report about an earlier snapshot does not disturb a transfer', async (t) => {
+  const snapshotId = { endOffset: 8, epoch: 3 }
+  const reports = [
+    { type: 'snapshot-stored', snapshotId, position: 2 },
+    { type: 'snapshot-complete', snapshotId, named: undefined },
+    { type: 'snapshot-refused', snapshotId },
+  ] as const
+  for (const report of reports) {
+    const { harness, effects } = pulling()
+    t.same(harness.step(report), [], report.type)
+    const stored = harness.answer(effects, 2, { type: 'fetch-snapshot', epoch: 5, chunk: chunk(0, 4, 6) })
+    t.match(stored, [{ type: 'store-chunk' }], report.type)
+  }
+})
+
+t.test('a partial snapshot is deleted if the next leader sends its log instead', async (t) => {
+  const { harness } = pulling()
+  const effects = harness.answer(harness.follow(6), 2, fetched(6, [batch(0, 1)]))
+  t.match(effects, [{ type: 'drop-received' }, { type: 'write' }])
+})
+
+t.test(
+  'a node that skips ahead installs its snapshot if the leader compacts the log before it',
+  async (t) => {
+    const harness = new CoreHarness({ config: { skipsRetainedLog: true } })
+    const first = harness.answer(harness.follow(5), 2, {
+      ...fetched(5, [batch(0, 3)], 12),
+      latestSnapshot: id,
+    })
+    harness.answer(harness.written(first), 2, { ...fetched(5, [], 12), snapshotId: id, latestSnapshot: id })
+    harness.step({ type: 'snapshot-complete', snapshotId: id, named: undefined })
+    t.match(harness.core, { startOffset: 10, endOffset: 10, highWatermark: 10, isSkipping: false })
+  },
+)
+
+t.test(
+  'a voter that may have lost its disk stores an abstention before it receives a snapshot',
+  async (t) => {
+    const history = { base: [{ id: 1 }, { id: 2 }, { id: 3 }], isRecorded: true, records: [] }
+    const harness = new CoreHarness({ history, acceptsAbstention: () => true })
+    t.match(harness.answer(harness.follow(5), 2, { ...fetched(5, [], 12), snapshotId: id }), [
+      { type: 'write', write: { hardState: { vote: { id: 2 ** 31 - 1 } } } },
+      { type: 'receive-snapshot' },
+    ])
+  },
+)
+
+t.test(
+  'a node stores that it has loaded a snapshot, so that a restart does not defer the load',
+  async (t) => {
+    const installed = pulling().harness
+    installed.step({ type: 'snapshot-complete', snapshotId: id, named: undefined })
+    t.match(writes(installed.step({ type: 'checkpoint' })), [{ hardState: { highWatermark: 10 } }], 'at once')
+
+    const deferred = new CoreHarness({ config: { skipsRetainedLog: true } })
+    const latestSnapshot = { endOffset: 20, epoch: 3 }
+    deferred.answer(deferred.follow(5), 2, { ...fetched(5, [], 20), snapshotId: id, latestSnapshot })
+    deferred.step({ type: 'snapshot-complete', snapshotId: id, named: undefined })
+    const loaded = deferred.answer(deferred.follow(6), 2, fetched(6, [], 10))
+    t.match(loaded[0], { type: 'load-snapshot', snapshot: id })
+    t.match(
+      writes(deferred.step({ type: 'checkpoint' })),
+      [{ hardState: { highWatermark: 10 } }],
+      'after a deferral',
+    )
+  },
+)
+
+t.test('a node skips ahead only at its start, and not after it has resumed a checkpoint', async (t) => {
+  const start = { config: { skipsRetainedLog: true }, endOffset: 2, epochs: [{ epoch: 3, startOffset: 0 }] }
+  const lagging = { ...fetched(5, [batch(2, 3)], 12), latestSnapshot: id }
+  const applying = { isSkipping: false, highWatermark: 2 }
+
+  const running = new CoreHarness(start)
+  running.answer(running.answer(running.follow(5), 2, fetched(5, [])), 2, lagging)
+  t.match(running.core, applying)
+
+  const resumed = new CoreHarness({ ...start, resumedAt: 1 })
+  resumed.answer(resumed.follow(5), 2, lagging)
+  t.match(resumed.core, applying)
+})
+
+t.test('a leader with its whole log sends a snapshot only to an empty, anonymous observer', async (t) => {
+  const harness = new CoreHarness({
+    hardState: { epoch: 4 },
+    endOffset: 12,
+    epochs: [{ epoch: 3, startOffset: 0 }],
+  })
+  harness.lead()
+  harness.step({ type: 'snapshot-made', snapshotId: id, retainsLog: true })
+  t.match(replies(harness.fetchFrom(-1, 0, 0)), [{ snapshotId: id }])
+  t.match(harness.fetchFrom(-1, 11, 3), [{ type: 'reply-batches', from: 11 }])
+  t.match(harness.fetchFrom(2, 0, 0), [{ type: 'reply-batches', from: 0 }])
 })
