@@ -1,3 +1,4 @@
+import { MemoryLevel } from 'memory-level'
 import t from 'tap'
 import { createLog, openLog } from '../src/index.ts'
 import type { Batch } from '@quorate/base'
@@ -174,4 +175,25 @@ t.test('a log of a later format is refused', async (t) => {
     code: 'LOG_DAMAGED',
     message: /version 3, which needs a newer release/,
   })
+})
+
+t.test('a damaged log ends before a batch that a lost truncation had removed', async (t) => {
+  const encodings = { keyEncoding: 'hex', valueEncoding: 'hex' }
+  const database = new MemoryLevel(encodings)
+  const contents = async () => new Map(await database.iterator().all())
+  await createLog({ database })
+  await using log = await openLog({ database })
+  const payload = Buffer.from('x')
+  await log.append([{ payload }, { payload, count: 5 }])
+  const surviving = await contents()
+  await log.write({ truncateTo: 1 })
+  await log.append([{ payload }])
+  const lost = await contents()
+  await log.append([{ payload, count: 10 }])
+  for (const [key, value] of await contents()) if (lost.get(key) !== value) surviving.set(key, value)
+
+  const damaged = new MemoryLevel(encodings)
+  for (const [key, value] of surviving) await damaged.put(key, value)
+  await using opened = await openLog({ database: damaged, allowDamaged: true })
+  t.same([opened.endOffset, (await opened.read(0)).length], [1, 1])
 })

@@ -3,7 +3,7 @@ import { newEpochs } from '../format/epochs.ts'
 import { chunkError } from '../reading/batch-source.ts'
 import type { BatchSource } from '../reading/batch-source.ts'
 import type { Finding } from '../recovery-report.ts'
-import { extentsOf, stateOf } from '../storage/log-state.ts'
+import { extentAt, extentsOf, stateOf } from '../storage/log-state.ts'
 import type { LogState } from '../storage/log-state.ts'
 import { findingOf } from './damage.ts'
 
@@ -31,9 +31,13 @@ export async function trustedPrefix(
         const last = epochs.at(-1)?.epoch
         if (chunk.batches[0]!.epoch < (last ?? 0))
           throw chunkError(endOffset, 'belongs to a truncated suffix')
-        for (const { epoch, startOffset } of newEpochs(chunk.batches, last))
+        // If the record of a truncation is lost, the next extent can begin inside a batch that it had removed.
+        const isCut = chunk.endOffset > (extentAt(state, endOffset)?.to ?? Infinity)
+        const whole = isCut ? chunk.batches.slice(0, -1) : chunk.batches
+        for (const { epoch, startOffset } of newEpochs(whole, last))
           epochs.push({ epoch, startOffset: Math.max(startOffset, tail.startOffset) })
-        endOffset = chunk.endOffset
+        endOffset = isCut ? Math.max(endOffset, chunk.batches.at(-1)!.baseOffset) : chunk.endOffset
+        if (isCut) throw chunkError(endOffset, 'belongs to a truncated suffix')
       }
   } catch (error) {
     findings.push({ ...findingOf(error), offset: endOffset })
