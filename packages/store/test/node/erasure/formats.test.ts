@@ -1,6 +1,7 @@
 // Virtual time.
 import { cpSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { systemClock } from '@quorate/base'
 import t from 'tap'
 import { openStore, restoreStore } from '../../../src/index.ts'
 import { decodeErasure, encodeErasure } from '../../../src/protocol/history/erasure.ts'
@@ -13,12 +14,16 @@ const first = join(import.meta.dirname, '../../fixtures/erasure-1')
 // Three calls had keys, and the payments were masked and purged. Then what cy wrote was removed, also from a projection's files.
 const second = join(import.meta.dirname, '../../fixtures/erasure-2')
 
+// An idempotency key expires after seven days, so the fixtures are opened in the week in which they were written.
+const clock = { ...systemClock, wallTime: () => Date.UTC(2026, 11, 29) }
+
 const openers = {
   'a directory': (fixture: string, path: string) => {
     cpSync(`${fixture}/store`, path, { recursive: true })
-    return openStore(people, { path })
+    return openStore(people, { path, clock })
   },
-  'a backup': (fixture: string, path: string) => restoreStore(people, `${fixture}/sample.backup`, { path }),
+  'a backup': (fixture: string, path: string) =>
+    restoreStore(people, `${fixture}/sample.backup`, { path, clock }),
 }
 
 for (const [name, open] of Object.entries(openers))
