@@ -48,8 +48,8 @@ import { maxStepsInFlight, PendingCommand } from './pending-command.ts'
 import { PendingCommands } from './pending-commands.ts'
 import type { ResultWindows } from './result-windows.ts'
 
-/** The result of a write counts this many times, because its batch has a copy. */
-const writtenWeight = 2
+/** The result of a write counts this many times. It is also replicated and kept in snapshots, and other writes commit after it. */
+const writtenWeight = 4
 
 /**
  * Executes commands on the leader for one term. Each runs on the latest state, including uncommitted writes, and its records

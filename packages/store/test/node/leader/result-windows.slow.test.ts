@@ -111,7 +111,7 @@ t.test('writes that return no more than their input are not deferred', async (t)
 
 for (const [kind, megabytes] of [
   ['commands that write nothing', 60],
-  ['writes', 30],
+  ['writes', 15],
 ] as const)
   t.test(`a command does not wait behind ${megabytes} MB of results of ${kind}`, async (t) => {
     const { executed, writing, ask } = await setUp(t)
