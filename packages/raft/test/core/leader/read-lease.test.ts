@@ -64,6 +64,22 @@ t.test(
   },
 )
 
+t.test('a leader forgets old rounds, so that a long epoch costs no memory', async (t) => {
+  const isLeasedAfter = (delayMs: number): boolean => {
+    const node = new CoreHarness({ config: { readLease } })
+    node.lead()
+    const round = roundIn(fetchWithLease(node, 2, 0, 0))
+    for (let elapsedMs = 0; elapsedMs < delayMs; elapsedMs += 100) {
+      node.nowMs += 100
+      node.fetchFrom(3, 0, 0)
+    }
+    fetchWithLease(node, 2, 1, round, 60_000)
+    return answered(read(node))
+  }
+  t.ok(isLeasedAfter(1_000), 'a late echo with a long promise counts')
+  t.notOk(isLeasedAfter(5_000), 'unless the leader no longer knows when it sent that round')
+})
+
 t.test('a follower that promises nothing is not counted', async (t) => {
   const node = new CoreHarness({ config: { readLease } })
   node.lead()
