@@ -5,7 +5,15 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { readBackup } from '../../src/api/backup/read-backup.ts'
-import { event, outline, renamedFrom, restoreStore, sharedOrdering } from '../../src/index.ts'
+import {
+  command,
+  event,
+  openStore,
+  outline,
+  renamedFrom,
+  restoreStore,
+  sharedOrdering,
+} from '../../src/index.ts'
 import { recordedSchemaId } from '../../src/protocol/announcements.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 import { blocks, collecting, deploy, holding, open, withOptions } from '../support/packed.ts'
@@ -55,6 +63,19 @@ for (const [name, count] of [
     await t.rejects(deploy(beside(z.int()), place), refused, 'the other type is recorded')
   })
 }
+
+t.test('a first write whose result takes most of a frame records the types', async (t) => {
+  const returning = (item: z.ZodType) => {
+    const r = event(1, { v: z.set(item) })
+    return { r, put: command({ r }, {}, (tx) => (tx.r({ v: new Set(['a']) }), 'x'.repeat(200_000))) }
+  }
+  const transport = memoryNetwork({ maxFrameBytes: 262_144 }).transport('one')
+  const options = { id: 1, peers: { 1: 'one' }, transport, path: t.testdir(), logger: silentLogger }
+  const store = await openStore(returning(z.string()), options)
+  await store.execute.put({})
+  await store.close()
+  await t.rejects(async () => (await openStore(returning(z.int()), options)).close(), refused)
+})
 
 for (const [name, backend] of Object.entries(backends)) {
   for (const kind of ['event', 'table'] as const) {

@@ -9,6 +9,7 @@ import { hashBytes } from './receipts.ts'
 
 /** The most bytes of numbers around the result, the metadata and the receipts of one command. */
 const commandOverheadBytes = 64
+const announcementOverheadBytes = 16
 
 /**
  * Keeps each batch within one frame, and within one entry of a shared log. Records and tags can be split, but the rest of a transaction must fit its last batch: results,
@@ -55,8 +56,7 @@ export class BatchRoom {
 
   /** Whether a recorded schema of `bytes` fits one batch with a command's result, its receipt and its metadata. */
   fitsSchema(bytes: number, result: Uint8Array, call: Call | undefined): boolean {
-    const beside = 2 * (result.length + 2 * hashBytes) + (call?.metadata.length ?? 0) + commandOverheadBytes
-    return this.refusalOf('the definition', bytes + beside) === undefined
+    return result.length <= this.#resultBytes(call, bytes + announcementOverheadBytes)
   }
 
   /** The log keeps the result of a command that writes, in case the command is repeated. @throws STORE_ANSWER_INVALID */
@@ -67,9 +67,7 @@ export class BatchRoom {
     schema?: Announcement,
   ): void {
     const { maxResultBytes, maxBatchBytes } = this.#limits
-    const room = this.#ownBytes - (call?.metadata.length ?? 0) - (schema ? announcedBytes(schema) : 0)
-    // A receipt has a second copy.
-    const fitting = call?.idempotencyKey === undefined ? room : Math.floor(room / 2) - 2 * hashBytes
+    const fitting = this.#resultBytes(call, schema ? announcedBytes(schema) : 0)
     const most = Math.min(maxResultBytes ?? maxBatchBytes, fitting)
     if (length <= most) return
     const message = `the result of ${command} is ${length} bytes; the limit for a command that writes is ${most}`
@@ -81,6 +79,13 @@ export class BatchRoom {
     const limit = this.#isLimitedByEntry ? "the shared log's maxEntryBytes" : undefined
     return bytes > this.#ownBytes ? inputTooLarge(what, bytes, this.#ownBytes, limit) : undefined
   }
+
+  /** The largest result that fits beside `schemaBytes` and the metadata of `call`. */
+  #resultBytes(call: Call | undefined, schemaBytes: number): number {
+    const room = this.#ownBytes - (call?.metadata.length ?? 0) - schemaBytes
+    // A receipt has a second copy.
+    return call?.idempotencyKey === undefined ? room : Math.floor(room / 2) - 2 * hashBytes
+  }
 }
 
 function restBytes({ answerBytes, commands, announced }: ExecutedBatch): number {
@@ -89,5 +94,5 @@ function restBytes({ answerBytes, commands, announced }: ExecutedBatch): number 
 }
 
 function announcedBytes({ outline }: Announcement): number {
-  return Buffer.byteLength(outline) + 16
+  return Buffer.byteLength(outline) + announcementOverheadBytes
 }
