@@ -125,6 +125,8 @@ export interface Recipient {
 export interface Bundle {
   /** It has had its response, and ignores further replies. */
   readonly isOver: boolean
+  /** Whether its transport tells when it would stop reading. Otherwise a deferred command could block the request that makes room for it. */
+  readonly mayWait: boolean
   /** One of its commands waits until the caller has collected earlier results. */
   deferred(): void
 }

@@ -37,6 +37,10 @@ export class BundleResponse implements Bundle {
     this.#respond = respond
   }
 
+  get mayWait(): boolean {
+    return this.#options.path !== undefined
+  }
+
   set(index: number, reply: Reply): void {
     if (this.isOver) return
     this.#replies[index] = reply

@@ -278,7 +278,7 @@ export class CommandExecutor {
 
   /** Heartbeats never wait for room, and neither do built-in commands, such as the acknowledgements of a consumer. */
   #mayDefer({ bundle, hasRun, request: { command } }: PendingCommand): boolean {
-    if (bundle === undefined || hasRun || command[0] === '.') return false
+    if (bundle?.mayWait !== true || hasRun || command[0] === '.') return false
     const declared = this.#options.engine.commands.get(command)
     return declared?.withFetch !== true && !declared?.answerDelayMs
   }

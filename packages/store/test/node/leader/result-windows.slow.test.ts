@@ -5,11 +5,16 @@ import { z } from 'zod'
 import { nodeOf } from '../../../src/api/node-of.ts'
 import { command, memory, openStore, table } from '../../../src/index.ts'
 import { decodeReplies, encodeRequests } from '../../../src/protocol/messages/command-messages.ts'
+import type { ReturnPath } from '../../../src/protocol/return-path.ts'
 import { range } from '../../support/ledger.ts'
 
 const rows = table(1, { id: z.int() }, { key: 'id' })
 const tickets = memory({}, () => ({ count: 0 }))
 const large = new Uint8Array(1_000_000)
+/** A connection that always has room. */
+const path = {
+  gate: { isOpen: true, isCrowded: false, roomBytes: Infinity, count() {} },
+} as unknown as ReturnPath
 
 /** A leader, and the messages of callers that acknowledge nothing unless they are told to. */
 async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name = 'get' } = {}) {
@@ -39,7 +44,7 @@ async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name
       command: name,
       input: node.parts.engine.encodeInput(name, { id, text }),
     }))
-    const replies = decodeReplies(await node.answer(encodeRequests(requests), undefined))
+    const replies = decodeReplies(await node.answer(encodeRequests(requests), undefined, path))
     return replies.map((reply) => (reply.kind === 'failed' ? reply.code : reply.kind))
   }
   const collect = async (session: number, ids: readonly number[], acknowledges = false): Promise<void> => {

@@ -69,16 +69,30 @@ for (const kind of ['read', 'execute'] as const)
     },
   )
 
-t.test('later calls do not fill the connection on which earlier results must be collected', async (t) => {
-  const { client, executed } = await setUp(t, narrow({ maxInFlightRequests: 8 }))
-  const calls = range(0, 80).map((id) => client.execute.get({ id, bytes: 600_000 }))
-  for (const id of range(80, 120)) {
-    await setImmediate()
-    calls.push(client.execute.get({ id, bytes: 1 }))
-  }
-  await Promise.all(calls)
-  t.same(executed, range(0, 120))
-})
+/** As a user's own transport, it does not tell the store when it stops reading. */
+function withoutGate(transport: Transport): Transport {
+  const listen: Transport['listen'] = (address, handler) =>
+    transport.listen(address, (frame, { peer, signal }) => handler(frame, { peer: { ...peer }, signal }))
+  return { ...transport, listen }
+}
+
+for (const [name, transport] of [
+  ['tcp()', narrow({ maxInFlightRequests: 8 })],
+  ['another transport', withoutGate(tcp({ maxInFlightRequests: 8 }))],
+] as const)
+  t.test(
+    `on ${name}, later calls do not fill the connection on which earlier results must be collected`,
+    async (t) => {
+      const { client, executed } = await setUp(t, transport)
+      const calls = range(0, 100).map((id) => client.execute.get({ id, bytes: 1_000_000 }))
+      for (const id of range(100, 140)) {
+        await setImmediate()
+        calls.push(client.execute.get({ id, bytes: 1 }))
+      }
+      await Promise.all(calls)
+      t.same(executed, range(0, 140))
+    },
+  )
 
 t.test('a thousand long polls hold no room while they wait, and all get their row', async (t) => {
   const { client } = await setUp(t, narrow())
