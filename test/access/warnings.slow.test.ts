@@ -183,7 +183,13 @@ t.test(
       },
     )
     await store.barrier()
-    for (const admitted of [ann, credentials, scraper, scraper])
+    const upper = await ofNodes.delegate('Upper', 5)
+    const deep = await (await upper.delegate('Lower', 5)).issue({ name: 'scraper' })
+    const unordered = {
+      ...deep,
+      certificate: [deep.certificate, upper.certificate, deep.authorities].join('\n'),
+    }
+    for (const admitted of [ann, credentials, unordered, scraper, scraper])
       t.equal(await statusOf(monitor, admitted), 200)
     t.ok(wasResumed, 'a scraper resumes its session')
     for (const refused of [

@@ -22,27 +22,27 @@ const chains = new WeakMap<TLSSocket, readonly X509Certificate[] | undefined>()
  * A runtime without it needs the intermediates among the `authorities`.
  */
 export function keepClientChains(server: Server): void {
-  const presented = new WeakMap<TLSSocket, DetailedPeerCertificate | undefined>()
+  const presented = new WeakMap<TLSSocket, readonly X509Certificate[] | undefined>()
   // A resumed session has only the client's own certificate, so the chains are kept by its fingerprint.
   const resumable = new Map<string, readonly X509Certificate[]>()
   server.on('keylog', (_, socket) => {
     if (presented.has(socket)) return
     presented.set(socket, undefined)
     socket.prependOnceListener('secure', () => {
-      if (!socket.isSessionReused()) presented.set(socket, socket.getPeerCertificate(true))
+      if (!socket.isSessionReused()) presented.set(socket, presentedChain(socket))
     })
   })
   server.prependListener('secureConnection', (socket) => {
     const fingerprint = socket.authorized ? socket.getPeerX509Certificate()?.fingerprint256 : undefined
     if (fingerprint === undefined) return
-    const leaf = presented.get(socket)
-    if (leaf !== undefined) {
+    const chain = presented.get(socket)
+    if (chain !== undefined) {
       if (resumable.size >= maxResumableClients) {
         // No session may outlive its chain.
         server.setTicketKeys(randomBytes(48))
         resumable.clear()
       }
-      resumable.set(fingerprint, chainOf(leaf))
+      resumable.set(fingerprint, chain)
     }
     chains.set(socket, resumable.get(fingerprint))
   })
@@ -64,6 +64,17 @@ export function certifiedPrincipal(
       // As in the RPC layer, `null`, `false` and a promise name no principal.
       .find((principal) => typeof principal === 'string')
   )
+}
+
+/** `getPeerCertificate` adds the issuers that the monitor has, but can omit intermediates that the client has sent out of order. */
+function presentedChain(socket: TLSSocket): X509Certificate[] {
+  const chain = chainOf(socket.getPeerCertificate(true))
+  let next = socket.getPeerX509Certificate()
+  for (let count = 0; next !== undefined && count < maxChainLength; count++, next = next.issuerCertificate) {
+    const { raw } = next
+    if (!chain.some((known) => known.raw.equals(raw))) chain.push(next)
+  }
+  return chain
 }
 
 function chainOf(leaf: DetailedPeerCertificate): X509Certificate[] {
