@@ -14,6 +14,9 @@ export interface ReaderProgressOptions {
   readonly logger: Logger
 }
 
+/** After an orderly restart of a cluster, the last broker to stop leads every partition, and its successor would open them no faster. */
+const recoverySessions = 5
+
 interface Wait {
   readonly offset: Offset
   readonly state: BrokerStateName
@@ -24,7 +27,7 @@ interface Wait {
 
 /**
  * Decides when a broker's readers have caught up. The controller elects a broker that is unfenced, so one that has waited for them
- * for a session must either serve or ask to be fenced.
+ * for too long must either serve or ask to be fenced.
  */
 export class ReaderProgress {
   readonly #options: ReaderProgressOptions
@@ -48,7 +51,7 @@ export class ReaderProgress {
 
   advance(offset: Offset): void {
     this.#offset = offset
-    for (const wait of this.#waits) if (wait.state === 'fenced' && this.#isTolerated(wait)) wait.end()
+    for (const wait of this.#waits) if (this.#isTolerated(wait)) wait.end()
   }
 
   /** Resolves when a broker in `state` may go on. Rejects if the readers are stopped first. */
@@ -72,13 +75,10 @@ export class ReaderProgress {
     const { clock, logger, blocksPartitions } = this.#options
     const [wait] = this.#waits
     if (wait === undefined || clock.now() - wait.sinceMs < sessionTimeoutMs) return false
-    if (wait.state !== 'starting' && this.#isTolerated(wait)) {
-      wait.end()
-      return false
-    }
     if (wait.hasGivenUp) return true
     const isFailing = this.#offset >= wait.offset
-    if (!isFailing && clock.now() - wait.sinceMs < sessionTimeoutMs + this.#graceMs) return false
+    const sessions = wait.state === 'recovery' ? recoverySessions : 1
+    if (!isFailing && clock.now() - wait.sinceMs < sessions * sessionTimeoutMs + this.#graceMs) return false
     if (!blocksPartitions(isFailing)) return false
     const code: BrokerErrorCode = 'BROKER_NOT_SERVING'
     logger.warn(
@@ -88,7 +88,8 @@ export class ReaderProgress {
     return (wait.hasGivenUp = true)
   }
 
-  #isTolerated({ offset }: Wait): boolean {
-    return this.#offset >= offset && this.#options.toleratesFailures()
+  /** A broker that has not served yet may have opened none of its partitions. */
+  #isTolerated({ offset, state }: Wait): boolean {
+    return state === 'fenced' && this.#offset >= offset && this.#options.toleratesFailures()
   }
 }

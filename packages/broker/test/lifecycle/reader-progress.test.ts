@@ -44,7 +44,7 @@ function readers({ isTolerant = false, leads = true, hasSuccessor = true } = {})
 
 for (const [state, fault, options, early, late] of [
   ['fenced', 'fail', { isTolerant: true }, 'continues', 'continues'],
-  ['recovery', 'fail', { isTolerant: true }, 'waits', 'continues'],
+  ['recovery', 'fail', { isTolerant: true }, 'waits', 'gives up'],
   ['starting', 'fail', { isTolerant: true }, 'waits', 'gives up'],
   ['fenced', 'hang', { isTolerant: true }, 'waits', 'gives up'],
   ['fenced', 'fail', { hasSuccessor: false }, 'waits', 'gives up'],
@@ -64,6 +64,11 @@ t.test('a broker that has given up its leaderships stays fenced until its reader
   t.equal(await hung.after(1), 'gives up')
   await hung.recover()
   t.equal(await hung.after(1), 'continues')
+})
+
+t.test('a broker that opens its first leaderships slowly keeps them for five sessions', async (t) => {
+  const wait = readers().wait('recovery', 'hang')
+  t.same([await wait.after(5 * sessionMs - 1), await wait.after(1)], ['waits', 'gives up'])
 })
 
 for (const [name, state, tookMs, fault, limitMs] of [
