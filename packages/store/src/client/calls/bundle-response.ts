@@ -1,4 +1,4 @@
-import { Turn } from '@quorate/base'
+import { type Cancel, type Clock, Turn } from '@quorate/base'
 import { largeResultBytes } from '@quorate/base/internal'
 import { payloadBytes } from '../../protocol/frame-limit.ts'
 import { type BundledReply, encodeReplies } from '../../protocol/messages/command-messages.ts'
@@ -9,11 +9,14 @@ import type { ReturnPath } from '../../protocol/return-path.ts'
 export interface BundleOptions {
   readonly maxFrameBytes?: number | undefined
   readonly path?: ReturnPath | undefined
+  readonly clock: Clock
   /** Called with the replies of the response, in the order of their requests. */
   readonly onSent?: (requests: readonly CommandRequest[], replies: readonly BundledReply[]) => void
 }
 
 const pending: BundledReply = { kind: 'pending' }
+/** The sender repeats a pending command at once, with its input, so this is the pace of that loop. */
+const crowdedWaitMs = 50
 
 /** Collects the replies to one message of a `Forwarder`. A large result is copied only into the response that carries it. */
 export class BundleResponse implements Bundle {
@@ -25,6 +28,7 @@ export class BundleResponse implements Bundle {
   readonly #requests: readonly CommandRequest[]
   readonly #replies: BundledReply[]
   #hasLarge = false
+  #cancelWait: Cancel | undefined
 
   constructor(
     requests: readonly CommandRequest[],
@@ -50,7 +54,9 @@ export class BundleResponse implements Bundle {
 
   deferred(): void {
     // The request that collects the earlier results may be behind this one, so the connection must keep reading.
-    if (this.#options.path?.gate.isCrowded === true) this.#turn.touch()
+    const { path, clock } = this.#options
+    if (path?.gate.isCrowded === true && this.#respond !== undefined)
+      this.#cancelWait ??= clock.setTimer(crowdedWaitMs, () => this.#endTurn())
   }
 
   #endTurn(): void {
@@ -58,6 +64,7 @@ export class BundleResponse implements Bundle {
     const respond = this.#respond
     if (respond === undefined) return
     this.#respond = undefined
+    this.#cancelWait?.()
     if (!this.#hasLarge || path === undefined || path.gate.isOpen) return respond(this.#encode())
     respond(path.gate.wait(() => this.#encode(), path.context.signal, true).finally(() => this.#end()))
   }

@@ -11,13 +11,13 @@ import { range } from '../../support/ledger.ts'
 const rows = table(1, { id: z.int() }, { key: 'id' })
 const tickets = memory({}, () => ({ count: 0 }))
 const large = new Uint8Array(1_000_000)
-/** A connection that always has room. */
-const path = {
-  gate: { isOpen: true, isCrowded: false, roomBytes: Infinity, count() {} },
-} as unknown as ReturnPath
 
 /** A leader, and the messages of callers that acknowledge nothing unless they are told to. */
-async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name = 'get' } = {}) {
+async function setUp(
+  t: Test,
+  { maxPendingCommands = 1_000, inputBytes = 0, name = 'get', isCrowded = false } = {},
+) {
+  const path = { gate: { isOpen: true, isCrowded, roomBytes: Infinity, count() {} } } as unknown as ReturnPath
   const executed: number[] = []
   const writing = new Set<number>()
   const get = command({ rows }, { id: z.int(), text: z.string() }, (tx, { id }) => {
@@ -62,6 +62,15 @@ t.test('callers that collect nothing take limited room, and lock out no other', 
   await sleep(systemClock, 1_000)
   t.ok(executed.length < 450, `${executed.length} of 600 were executed`)
   t.same(await ask(4, [0]), ['answered'])
+})
+
+t.test('a crowded connection returns a deferred command to its caller, but not in a hot loop', async (t) => {
+  const { ask } = await setUp(t, { isCrowded: true })
+  await ask(1, range(0, 150))
+  await sleep(systemClock, 1_000)
+  const startMs = systemClock.now()
+  for (const _ of range(0, 20)) t.same(await ask(1, [150]), ['pending'])
+  t.ok(systemClock.now() - startMs >= 1_000)
 })
 
 for (const how of ['acknowledges them', 'is silent for a minute'])
