@@ -99,6 +99,14 @@ export class ClusterMember implements Service {
     return this.#store.status()
   }
 
+  /** A broker that keeps its fault can have the only replica, or the only complete one. */
+  explains(code: string): boolean {
+    const partitions = [...this.#store.image.partitions]
+    if (code === 'STORE_PARTITIONS_OFFLINE') return partitions.some(({ leader }) => leader === -1)
+    if (code !== 'STORE_PARTITIONS_UNDER_MIN_ISR') return false
+    return partitions.some(({ leader, isr, replicas }) => leader !== -1 && isr.length < replicas.length)
+  }
+
   async leave(): Promise<void> {
     await this.broker?.leave()
   }
