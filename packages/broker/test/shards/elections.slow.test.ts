@@ -17,14 +17,6 @@ t.test('an unclean election prefers an original replica to the targets of a move
     /start broker 13, and then run quorate elect-leaders/,
   )
   await start(13)
-  // This raises the partition epoch without a change of the partition.
-  const configs = [{ name: 'min.insync.replicas', configOperation: 0, value: '1' }]
-  await run(
-    store().execute.incrementalAlterConfigs({
-      resources: [{ resourceType: 2, resourceName: 'good', configs }],
-    }),
-  )
-  t.same(partition().eligibleLeaderReplicas, [])
   await elect('unclean')
   t.equal(partition().leader, 13)
   await cluster.until(() => partition().isr.length === 3)

@@ -6,7 +6,7 @@ import type { Partition } from '../../src/state/partition.ts'
 import { assertInvariants } from './invariants.ts'
 import type { KafkaAnswer, Line } from './kafka.ts'
 import { assertAnswered, assertEligible, assertFencedOnce } from './kafka-fault.ts'
-import { abandonedBy, isBlocked } from './known-differences.ts'
+import { abandonedBy, isBlocked, isStranded } from './known-differences.ts'
 import { Names } from './names.ts'
 import { askOurs, operations } from './operations/index.ts'
 import { OurController } from './our-controller.ts'
@@ -19,6 +19,7 @@ import { settingsOf } from './setups.ts'
 export class Comparison {
   readonly #ours: OurController
   readonly #names = new Names()
+  readonly #differences: string[] = []
   #theirs
   #end = 0
   #answer: unknown
@@ -57,7 +58,7 @@ export class Comparison {
    */
   step(line: Line, answers: readonly KafkaAnswer[]): readonly string[] {
     const reached = answers.map((answer) => (answer.op === 'background' ? this.#ran(answer) : []))
-    return [...reached.flat(), ...this.#answered(line, answers.at(-1)!)]
+    return [...reached.flat(), ...this.#answered(line, answers.at(-1)!), ...this.#differences.splice(0)]
   }
 
   #answered(line: Line, answer: KafkaAnswer): readonly string[] {
@@ -109,6 +110,8 @@ export class Comparison {
       return topic && partitions.get([topic.topicId, partitionId])?.replicas
     }
     run()
+    if (records.some(({ type }) => type === 'CLEAR_ELR_RECORD'))
+      this.#strand(engine.changes(theirsBefore, this.#theirs))
     const hasUndone = this.#undoRemovals(engine.imageOf(theirsBefore))
     const ours = engine.imageOf(this.#ours.state)
     const theirChanges = engine.changes(theirsBefore, this.#theirs)
@@ -167,6 +170,20 @@ export class Comparison {
     if (records.length > 0)
       this.#ours.state = engine.fold(this.#ours.state, engine.encodeRecords(records), { now: 0 })
     return records.length > 0
+  }
+
+  /** Continues with Kafka's partitions where only ours has kept the eligible leaders, and is unchanged. */
+  #strand({ partitions }: RowChanges<Controller>): void {
+    const { engine, image } = this.#ours
+    const records = Array.from(partitions).flatMap(({ before, after }) => {
+      if (!isStranded(before, after)) return []
+      const set = this.#names.ours(after) as Partition
+      assert.deepEqual(image.partitions.get([set.topicId, set.partitionId]), this.#names.ours(before))
+      return [{ type: 'partitions', set } as const]
+    })
+    if (records.length === 0) return
+    this.#ours.state = engine.fold(this.#ours.state, engine.encodeRecords(records), { now: 0 })
+    this.#differences.push('DIFFERENCE a partition without a leader keeps its eligible leaders')
   }
 
   /** New topics, registrations and entries have names of their own in each log. */

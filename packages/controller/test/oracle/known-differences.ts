@@ -21,6 +21,13 @@ export function isBlocked({ isr, addingReplicas, removingReplicas }: Partition):
   return isMoving && keepsIsrSize && addingReplicas.every((id) => isr.includes(id))
 }
 
+/** Whether Kafka has cleared the lists of a partition without a leader, if the change is a `ClearElrRecord`. We keep them. */
+export function isStranded(before: Partition | undefined, after: Partition | undefined): boolean {
+  return (
+    before?.leader === -1 && after?.eligibleLeaderReplicas.length === 0 && after.lastKnownElr.length === 0
+  )
+}
+
 /** The replicas that a reassignment was adding, and that Kafka now only removes. We drop them at once, unless they are needed. */
 export function abandonedBy(before: Partition | undefined, after: Partition): number[] {
   const wasAbandoned = (id: number): boolean => before!.removingReplicas.includes(id)

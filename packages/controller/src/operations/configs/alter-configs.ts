@@ -1,8 +1,8 @@
-import { clearEligibleLeaders } from '../../state/emptiness.ts'
 import type { Cluster } from '../../state/cluster.ts'
 import { type Failure, failure } from '../../failure.ts'
 import type { Settings } from '../settings.ts'
 import { configsFault, type Resource, resourceFault } from './check-configs.ts'
+import { type Budget, forgetEligible, forgetEligibleAhead } from './forget-eligible.ts'
 import { ConfigResource, type ConfigsImage } from '../../state/configs.ts'
 import { ownRates, rateKey } from '../../state/balancer-rows.ts'
 
@@ -59,22 +59,44 @@ export function policyFault(
   return violation === undefined ? undefined : failure('POLICY_VIOLATION', violation)
 }
 
+/** Does the work for validated changes that exceeds one step. @returns whether {@link writeChanges} may follow in this step */
+export function prepareChanges(
+  tx: Cluster,
+  resource: Resource,
+  changes: ConfigChanges,
+  budget: Budget,
+): boolean {
+  const value = changes.get(minimum)
+  if (value === undefined || !hasEligibleLeaders(tx) || !isWritten(tx, resource, minimum, value)) return true
+  return forgetEligibleAhead(tx, topicNameOf(resource), budget)
+}
+
 /** Writes validated changes. */
 export function writeChanges(tx: Cluster, resource: Resource, changes: ConfigChanges): void {
-  if (changes.size === 0) return
   const { resourceType, resourceName } = resource
-  const own = ownConfigs(tx, resource)
   for (const [name, value] of changes) {
-    // An unchanged broker config is written again, which tells brokers to reload the file that it names.
-    if (resourceType !== ConfigResource.broker && value === (own.get(name) ?? null)) continue
+    if (!isWritten(tx, resource, name, value)) continue
     if (value === null) tx.configs.delete([resourceType, resourceName, name])
     else tx.configs.set({ resourceType, resourceName, name, value })
     // The balancer must not remove a rate that an operator has set, even to the same value.
     if (resourceType === ConfigResource.broker) ownRates.delete(tx, rateKey(resourceName, name))
-    // Replicas that were eligible under the previous minimum may not have every committed record now.
-    if (name === minimum && hasEligibleLeaders(tx))
-      clearEligibleLeaders(tx, resourceType === ConfigResource.topic ? resourceName : '')
+    if (name === minimum && hasEligibleLeaders(tx)) forgetEligible(tx, topicNameOf(resource))
   }
+}
+
+/** An unchanged broker config is written again, which tells brokers to reload the file that it names. */
+function isWritten(
+  tx: Cluster,
+  { resourceType, resourceName }: Resource,
+  name: string,
+  value: string | null,
+): boolean {
+  const current = tx.configs.get([resourceType, resourceName, name])?.value ?? null
+  return resourceType === ConfigResource.broker || value !== current
+}
+
+function topicNameOf({ resourceType, resourceName }: Resource): string {
+  return resourceType === ConfigResource.topic ? resourceName : ''
 }
 
 const minimum = 'min.insync.replicas'

@@ -1,8 +1,15 @@
-import { refuse } from '@quorate/store/core'
+import { Again, again, type CommandAt, refuse } from '@quorate/store/core'
 import type { Cluster } from '../../state/cluster.ts'
 import { type Failure, failure, repeated } from '../../failure.ts'
 import type { Settings } from '../settings.ts'
-import { changesFault, type ConfigChanges, policyFault, writeChanges } from './alter-configs.ts'
+import { earlierTurns, endTurn, forgetTurns } from '../topics/in-turns.ts'
+import {
+  changesFault,
+  type ConfigChanges,
+  policyFault,
+  prepareChanges,
+  writeChanges,
+} from './alter-configs.ts'
 import { definitionsOf, type Resource, resourceFault } from './check-configs.ts'
 
 /** Configs that one request may name: Kafka's limit of records per batch. */
@@ -17,9 +24,14 @@ interface Request<R extends Altered> {
   readonly validateOnly: boolean
 }
 
-/** Changes each resource atomically, or returns its failure. `changesOf` gives the requested changes. */
+/**
+ * Changes each resource atomically, or returns its failure. `changesOf` gives the requested changes.
+ *
+ * A new `min.insync.replicas` can take several steps. Inside an application's command it takes one, because that command relies on it.
+ */
 export function alterEach<R extends Altered>(
   tx: Cluster,
+  at: CommandAt & { readonly isNested?: boolean },
   settings: Settings,
   { resources, validateOnly }: Request<R>,
   changesOf: (resource: R) => ConfigChanges | Failure,
@@ -30,7 +42,8 @@ export function alterEach<R extends Altered>(
     })
   const keyOf = ({ resourceType, resourceName }: Resource): string => `${resourceType} ${resourceName}`
   const twice = repeated(resources.map(keyOf))
-  const alter = (resource: R): Failure | undefined => {
+  const budget = { left: at.isNested ? Infinity : settings.partitionsInTurn }
+  const alter = (resource: R): Again | Failure | undefined => {
     if (!definitionsOf.has(resource.resourceType)) return resourceFault(resource)
     if (twice.has(keyOf(resource))) return failure('INVALID_REQUEST', 'the resource is named more than once')
     if (repeated(resource.configs.map(({ name }) => name)).size > 0)
@@ -38,12 +51,28 @@ export function alterEach<R extends Altered>(
     const changes = changesOf(resource)
     if ('error' in changes) return changes
     const wrong = changesFault(tx, resource, changes) ?? policyFault(settings, resource, changes)
-    if (wrong === undefined && !validateOnly) writeChanges(tx, resource, changes)
-    return wrong
+    if (wrong !== undefined || validateOnly) return wrong
+    if (!prepareChanges(tx, resource, changes, budget)) return again
+    writeChanges(tx, resource, changes)
+    return undefined
   }
   const distinct = new Map(resources.map((resource) => [keyOf(resource), resource]))
-  return Array.from(distinct.values(), (resource) => {
-    const { resourceType, resourceName } = resource
-    return { resourceType, resourceName, ...alter(resource) }
-  })
+  const earlier = (at.isNested ? [] : earlierTurns(tx, at)) as readonly Result[][]
+  const done = earlier.flat()
+  const results: Result[] = []
+  for (const resource of [...distinct.values()].slice(done.length)) {
+    const outcome = alter(resource)
+    // Only the store receives this, so it is not part of the command's type.
+    if (outcome instanceof Again)
+      return (results.length === 0 ? again : endTurn(tx, at, earlier.length, results)) as never
+    results.push(resultOf(resource, outcome))
+  }
+  forgetTurns(tx, at, earlier.length)
+  return [...done, ...results]
+}
+
+type Result = ReturnType<typeof resultOf>
+
+function resultOf({ resourceType, resourceName }: Resource, wrong: Failure | undefined) {
+  return { resourceType, resourceName, ...wrong }
 }

@@ -34,8 +34,8 @@ export const incrementalAlterConfigs = (settings: Settings) =>
       /** Returns the same result without changing anything. */
       validateOnly: z.boolean().default(false),
     },
-    (tx, request) =>
-      alterEach(tx, settings, request, (resource) => changesOf(tx, resource, resource.configs)),
+    (tx, request, at) =>
+      alterEach(tx, at, settings, request, (resource) => changesOf(tx, resource, resource.configs)),
   )
 
 /** The changes that result from applying `configs` to a resource's current values. */

@@ -18,8 +18,8 @@ export const legacyAlterConfigs = (settings: Settings) =>
       /** Returns the same result without changing anything. */
       validateOnly: z.boolean().default(false),
     },
-    (tx, request) =>
-      alterEach(tx, settings, request, (resource) => {
+    (tx, request, at) =>
+      alterEach(tx, at, settings, request, (resource) => {
         const changes = new Map<string, string | null>()
         for (const name of ownConfigs(tx, resource).keys()) changes.set(name, null)
         for (const { name, value } of resource.configs) changes.set(name, value)

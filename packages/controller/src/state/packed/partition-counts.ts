@@ -16,6 +16,7 @@ export class PartitionCounts {
   misled = 0
   readonly offline: TopicTally
   readonly underReplicated: TopicTally
+  readonly ledRemembering: TopicTally
   /** By broker; -1 counts partitions without a leader. */
   #leaderships: OrderedMap<Tally>
   /** The tallies that no older copy shares. */
@@ -28,9 +29,11 @@ export class PartitionCounts {
     remembering: OrderedMap<number> = orderedMap(),
     offline = new TopicTally(),
     underReplicated = new TopicTally(),
+    ledRemembering = new TopicTally(),
   ) {
     this.offline = offline
     this.underReplicated = underReplicated
+    this.ledRemembering = ledRemembering
     this.#leaderships = leaderships
     this.#remembering = remembering
   }
@@ -41,6 +44,7 @@ export class PartitionCounts {
       this.#remembering,
       this.offline.copy(),
       this.underReplicated.copy(),
+      this.ledRemembering.copy(),
     )
     copy.size = this.size
     copy.reassigning = this.reassigning
@@ -78,6 +82,7 @@ export class PartitionCounts {
       if (before !== undefined) this.#addLeadership(before.leader, -1)
       if (after !== undefined) this.#addLeadership(after.leader, 1)
     }
+    this.ledRemembering.add(topicId, oneIf(isLedRemembering(after)) - oneIf(isLedRemembering(before)), owner)
     const remembers = oneIf(after?.isRemembering) - oneIf(before?.isRemembering)
     if (remembers === 0) return
     const count = (this.#remembering.get(topicId) ?? 0) + remembers
@@ -95,6 +100,10 @@ export class PartitionCounts {
     }
     tally.count += change
   }
+}
+
+export function isLedRemembering(summary: PartitionSummary | undefined): boolean {
+  return summary !== undefined && summary.isRemembering && summary.leader !== -1
 }
 
 const oneIf = (isSo: boolean | undefined): number => (isSo === true ? 1 : 0)

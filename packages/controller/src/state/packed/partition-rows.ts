@@ -19,7 +19,7 @@ import {
   partitionsIn,
 } from './packed-topic.ts'
 import type { Partition, PartitionKey, PartitionPatch } from '../partition.ts'
-import { PartitionCounts } from './partition-counts.ts'
+import { isLedRemembering, PartitionCounts } from './partition-counts.ts'
 import { groupsOf, readGroup } from './partition-groups.ts'
 import type { TopicCounts } from './topic-tally.ts'
 
@@ -106,6 +106,11 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
     return this.#counts.underReplicated
   }
 
+  /** Partitions that have a leader, and also eligible or last known leaders. */
+  get ledRemembering(): TopicCounts {
+    return this.#counts.ledRemembering
+  }
+
   /** Topics with partitions that have eligible or last known leaders. */
   remembering(): readonly string[] {
     return this.#counts.remembering()
@@ -160,12 +165,14 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
 
   /** Partitions of one kind, paged like {@link on}. */
   those(
-    kind: 'leaderless' | 'isMisled' | 'isReassigning',
+    kind: 'leaderless' | 'isLedRemembering' | 'isMisled' | 'isReassigning',
     after = beforeAll,
     most = Infinity,
   ): PartitionSlice {
-    const isWanted = (summary: PartitionSummary): boolean =>
-      kind === 'leaderless' ? summary.leader === -1 : summary[kind]
+    const isWanted = (summary: PartitionSummary): boolean => {
+      if (kind === 'isLedRemembering') return isLedRemembering(summary)
+      return kind === 'leaderless' ? summary.leader === -1 : summary[kind]
+    }
     return this.#slice((reader) => isWanted(reader.summary()), after, most)
   }
 

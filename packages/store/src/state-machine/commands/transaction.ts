@@ -73,6 +73,8 @@ export class Transaction extends RecordApplier {
   readonly at: Moment
   /** The events among its records. */
   readonly events: ToldEvent[] = []
+  /** The number of commands that are running, each called by the one before. */
+  depth = 0
   readonly #before: State
   readonly #leading: Leading
   readonly #out: ByteWriter
@@ -177,6 +179,7 @@ export class Transaction extends RecordApplier {
   /** A command begins. It is watched even if it is exact, if its caller may write what it returns. @returns the argument of `leave` */
   enter(call: Call, isExact: boolean): Inference {
     const outer = this.#inference
+    this.depth += 1
     this.#inference = isExact ? (outer === 'none' ? outer : 'caller') : 'own'
     if (this.#inference === 'none') return outer
     // Most commands call no other, and `push` would reserve room for seventeen.
@@ -187,6 +190,7 @@ export class Transaction extends RecordApplier {
   }
 
   leave(outer: Inference): void {
+    this.depth -= 1
     this.#inference = outer
   }
 
@@ -322,12 +326,12 @@ export function transactionOf(tx: object): Transaction {
 
 /** One hidden class for all: an object literal with a getter has one of its own each time, which costs microseconds. */
 class Moment implements CommandAt {
-  readonly #where: { readonly offset: number }
+  readonly #where: { readonly offset: number; readonly depth?: number }
   readonly #leading: Leading
   readonly now: number
   readonly random: () => number
 
-  constructor(where: { readonly offset: number }, leading: Leading) {
+  constructor(where: { readonly offset: number; readonly depth?: number }, leading: Leading) {
     this.#where = where
     this.#leading = leading
     this.now = leading.now
@@ -346,6 +350,10 @@ class Moment implements CommandAt {
   /** Internal: a command logs it, so that a part's health check can tell which leader wrote a row. */
   get term(): number {
     return this.#leading.term ?? 0
+  }
+  /** Internal: whether another command has called the running one, and may not pass its `again` on. */
+  get isNested(): boolean {
+    return (this.#where.depth ?? 0) > 1
   }
   get principal(): string | undefined {
     return this.#leading.call?.onBehalfOf?.principal

@@ -1,0 +1,54 @@
+/**
+ * Under a new `min.insync.replicas`, a leader may commit records that its eligible leader replicas lack, so its partition must forget
+ * them. A partition without a leader commits nothing, and needs them for its election. `ClearElr` would clear both kinds.
+ *
+ * Forgetting early is safe, and forgetting late is not. A large change therefore clears in steps, and writes the minimum with the last
+ * one. No progress is stored: the image counts what is left, also the partitions that have got a leader between two steps.
+ */
+import type { Cluster } from '../../state/cluster.ts'
+import { writeChange, writeClearElr } from '../../state/emptiness.ts'
+
+/** The partitions that a step may still visit. */
+export interface Budget {
+  left: number
+}
+
+/** Clears the eligible leader replicas of the led partitions of one topic, or of all with an empty name. */
+export function forgetEligible(tx: Cluster, topicName: string): void {
+  const { offline } = tx.partitions.rows
+  const topicIds = [...topicsToClear(tx, topicName)]
+  const [topic] = tx.topics.where({ name: topicName })
+  if ((topic ? offline.of(topic.topicId) : offline.total) === 0) writeClearElr(tx, topicName, topicIds)
+  else for (const topicId of topicIds) clearTopic(tx, topicId, Infinity)
+}
+
+/** Does a part of {@link forgetEligible} if all of it exceeds the budget. @returns whether the rest fits into this step */
+export function forgetEligibleAhead(tx: Cluster, topicName: string, budget: Budget): boolean {
+  const limits = new Map<string, number>()
+  for (const topicId of topicsToClear(tx, topicName)) {
+    limits.set(topicId, budget.left)
+    budget.left -= tx.partitions.rows.count(topicId)
+    if (budget.left < 0) break
+  }
+  if (budget.left >= 0) return true
+  for (const [topicId, limit] of limits) clearTopic(tx, topicId, limit)
+  return false
+}
+
+function topicsToClear({ topics, partitions }: Cluster, topicName: string): Iterable<string> {
+  const { ledRemembering } = partitions.rows
+  if (topicName === '') return ledRemembering.topics()
+  return Array.from(topics.where({ name: topicName }), ({ topicId }) => topicId).filter(
+    (topicId) => ledRemembering.of(topicId) > 0,
+  )
+}
+
+function clearTopic(tx: Cluster, topicId: string, limit: number): void {
+  const { rows } = tx.partitions
+  if (rows.offline.of(topicId) === 0 && rows.count(topicId) <= limit)
+    return writeClearElr(tx, tx.topics.get(topicId)!.name, [topicId])
+  const count = Math.min(limit, rows.ledRemembering.of(topicId))
+  if (count === 0) return
+  for (const { partitionId } of rows.those('isLedRemembering', [topicId, -1], count).partitions)
+    writeChange(tx, { topicId, partitionId, eligibleLeaderReplicas: [], lastKnownElr: [] })
+}
