@@ -9,6 +9,7 @@ import { deltaApplierReader } from './delta-applier/store-reader.ts'
 import { BrokerError, type BrokerErrorCode, metadataRestored } from './errors.ts'
 import { RepeatedRequest } from './failures/repeated-request.ts'
 import { type SuspendOptions, Suspensions } from './failures/suspensions.ts'
+import { Displacement } from './lifecycle/displacement.ts'
 import { LifecycleDriver, storeFailed } from './lifecycle/lifecycle-driver.ts'
 import type { BrokerStateName } from './lifecycle/lifecycle.ts'
 import { isHeartbeatWanted } from './lifecycle/heartbeat-wanted.ts'
@@ -58,6 +59,7 @@ export class ClusterBroker implements Broker {
   readonly #current: LocalPartitions
   readonly #options: ParsedBrokerOptions
   readonly #progress: ReaderProgress
+  readonly #displacement: Displacement
   readonly #suspensions: Suspensions | undefined
   /** Reports suspensions beside the readers, because a publisher may wait for one. */
   readonly #reports: RepeatedRequest
@@ -67,13 +69,13 @@ export class ClusterBroker implements Broker {
   readonly #inSyncSets: InSyncSets
   readonly #driver: LifecycleDriver
   readonly #gauges: Gauges
+  readonly #stopping = new AbortController()
   readonly #failed = Promise.withResolvers<Error>()
   readonly #closed = Promise.withResolvers<void>()
   /** Starts after the registration, as in Kafka, so that readers do not act on the history that the store replays. */
   #following: ReturnType<ControllerChannel['follow']> | undefined
   /** The store's, at the first registration. */
   #restoredAt: number | undefined
-  #isStopping = false
   #error: Error | undefined
 
   constructor(options: ParsedBrokerOptions, { shards, claim }: ShardParts = {}) {
@@ -86,6 +88,7 @@ export class ClusterBroker implements Broker {
     this.#options = options
     this.#shards = shards
     this.#progress = this.#readerProgress()
+    this.#displacement = new Displacement(id, incarnationId, clock)
     this.#driver = new LifecycleDriver({
       registration: {
         brokerId: id,
@@ -113,7 +116,10 @@ export class ClusterBroker implements Broker {
       readOffset: () => this.#progress.offset,
       caughtUp: (offset) => this.#progress.caughtUp(offset, this.state),
       wantsFence: (sessionTimeoutMs) => this.#progress.wantsFence(sessionTimeoutMs),
-      onRegistered: () => (this.#following = store.follow(readers, { readLog: false })),
+      onRegistered: (brokerEpoch) => {
+        this.#displacement.firstEpoch = brokerEpoch
+        this.#following = store.follow(readers, { readLog: false })
+      },
       onChange: () => this.#servingChanged(),
       onStop: (error) => void this.#shutDown(error),
     })
@@ -125,15 +131,22 @@ export class ClusterBroker implements Broker {
         this.#gauges.increment(change > 0 ? 'broker_isr_expands' : 'broker_isr_shrinks'),
     })
     const newest = (): typeof store.image | undefined =>
-      this.#isStopping || this.#hasLostOrigin ? undefined : store.image
-    this.#current =
-      options.publishers.length > 0 ? new CurrentPartitions(id, this.#partitions, newest) : this.#partitions
+      this.#stopping.signal.aborted || this.#hasLostOrigin ? undefined : store.image
+    this.#current = this.#displacement.partitions(
+      options.publishers.length > 0 ? new CurrentPartitions(id, this.#partitions, newest) : this.#partitions,
+      () => newest() ?? this.#partitions.image!,
+    )
     this.#records = this.#replicaManager(options, () => directories.send())
     const retryBackoff = { minMs: minRetryBackoffMs, maxMs: maxRetryBackoffMs }
     const isrOptions = { brokerId: id, clock, random, logger, retryBackoff }
     this.#confirmed =
       isCaughtUp &&
-      new ConfirmedIsrs({ ...isrOptions, isCaughtUp, onProposal: (name) => this.#inSyncSets.submit(name) })
+      new ConfirmedIsrs({
+        ...isrOptions,
+        isCaughtUp,
+        isDisplaced: (image) => this.#displacement.isIn(image),
+        onProposal: (name) => this.#inSyncSets.submit(name),
+      })
     this.#inSyncSets = new InSyncSets({
       ...isrOptions,
       proposer: this.#records?.proposer ?? this.#confirmed,
@@ -160,6 +173,8 @@ export class ClusterBroker implements Broker {
       incarnationId,
       logDirs: options.logDirs,
       partitions: isCaughtUp ? reported : table,
+      // By an earlier image, a replica that has been erased and resumed would still lead, or be in sync.
+      untilInImage: isCaughtUp && (() => this.#barrier()),
       store,
     })
     this.#reports = new RepeatedRequest(() => directories.read(store), { clock, logger })
@@ -197,7 +212,9 @@ export class ClusterBroker implements Broker {
   }
 
   get serving(): boolean {
-    return this.#driver.isServing && !this.#hasLostOrigin
+    return (
+      this.#driver.isServing && !this.#hasLostOrigin && !this.#displacement.isIn(this.#options.store.image)
+    )
   }
 
   throwIfNotServing(): void {
@@ -262,12 +279,12 @@ export class ClusterBroker implements Broker {
       ...own,
       this.#suspensions,
       this.#confirmed,
-    ].filter((one) => one !== undefined)
+    ].flatMap((one) => (one === undefined ? [] : this.#displacement.publisher(one)))
     const applier = deltaApplierReader({ brokerId, clock, publishers })
     const all: (InternalReader<Controller> | undefined)[] = [
       isCaughtUp && { name: 'origin of the metadata', read: () => this.#beforePublishers() },
       this.#shards && {
-        ...deltaApplierReader({ brokerId, clock, publishers: [this.#shards] }),
+        ...deltaApplierReader({ brokerId, clock, publishers: [this.#displacement.publisher(this.#shards)] }),
         name: this.#shards.name,
       },
       // The first image opens every log, and the broker is not ready until then.
@@ -286,6 +303,7 @@ export class ClusterBroker implements Broker {
     const { id, store, clock, replication, readers } = this.#options
     return new ReaderProgress({
       reached: (offset) => this.#following!.reached(offset),
+      barrier: () => this.#barrier(),
       toleratesFailures: () => replication === undefined && readers.length === 0 && !this.#isRestored,
       blocksPartitions: (isFailing) => {
         if (store.image.partitions.rows.leaderships(id) === 0) return false
@@ -296,6 +314,12 @@ export class ClusterBroker implements Broker {
       clock,
       logger: this.#logger,
     })
+  }
+
+  async #barrier(): Promise<number> {
+    const { store } = this.#options
+    await store.barrier({ signal: this.#stopping.signal })
+    return store.offset
   }
 
   #beforePublishers(): void {
@@ -347,8 +371,9 @@ export class ClusterBroker implements Broker {
   #wasRead(change: Change<Controller>): void {
     this.#progress.advance(change.offset)
     this.#gauges.set('broker_metadata_offset', change.offset)
-    this.#gauges.set('broker_led_partitions', this.#partitions.led)
-    this.#gauges.set('broker_followed_partitions', this.#partitions.size - this.#partitions.led)
+    const led = this.#displacement.isIn(change.image) ? 0 : this.#partitions.led
+    this.#gauges.set('broker_led_partitions', led)
+    this.#gauges.set('broker_followed_partitions', this.#partitions.size - led)
     this.#gauges.set('broker_under_replicated_partitions', this.#partitions.incompleteCount)
     this.#gauges.set('broker_degraded_partitions', this.#partitions.degradedCount)
     if (isHeartbeatWanted(this.id, change)) this.#driver.sendHeartbeat()
@@ -357,7 +382,8 @@ export class ClusterBroker implements Broker {
   async #shutDown(reason: Error | undefined): Promise<void> {
     this.#error = reason
     if (reason !== undefined) this.#logger.error({ err: reason }, 'broker stopped after an error')
-    this.#isStopping = true
+    this.#stopping.abort()
+    this.#progress.close()
     this.#reports.close()
     this.#suspensions?.close()
     await Promise.all([this.#following?.close(), this.#inSyncSets.close(), this.#shards?.close()])

@@ -7,13 +7,19 @@ export class RepeatedRequest {
   readonly #send: () => Promise<boolean | void>
   readonly #clock: Clock
   readonly #logger: Logger
+  readonly #purpose: string
   #cancel: Cancel | undefined
   #isSending = false
   #isWoken = false
   #isClosed = false
 
   /** @param send - resolves with true to be repeated although it succeeded */
-  constructor(send: () => Promise<boolean | void>, { clock, logger }: { clock: Clock; logger: Logger }) {
+  constructor(
+    send: () => Promise<boolean | void>,
+    { clock, logger }: { clock: Clock; logger: Logger },
+    purpose: string = 'report the state of replicas to the controller',
+  ) {
+    this.#purpose = purpose
     this.#send = send
     this.#clock = clock
     this.#logger = logger
@@ -41,10 +47,7 @@ export class RepeatedRequest {
     this.#isWoken = false
     const isRepeated = await this.#send().catch((err: unknown) => {
       if (!this.#isClosed)
-        this.#logger.warn(
-          { code: errorCode(err), err },
-          'cannot report the state of replicas to the controller, retrying',
-        )
+        this.#logger.warn({ code: errorCode(err), err }, `cannot ${this.#purpose}, retrying`)
       return true
     })
     this.#isSending = false

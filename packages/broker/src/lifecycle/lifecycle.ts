@@ -87,7 +87,7 @@ interface HeartbeatAnswer {
   readonly isFenced: boolean
   /** The broker leads no partition, and the other brokers have seen that. */
   readonly shouldShutDown: boolean
-  /** The local metadata offset when the response arrived. It covers everything that the controller had. */
+  /** The local metadata offset when the response arrived. It can lag behind the response, so the catch-up confirms it. */
   readonly metadataOffset: Offset
 }
 

@@ -1,11 +1,14 @@
 import type { Clock, Logger, Offset } from '@quorate/base'
 import type { BrokerErrorCode } from '../errors.ts'
+import { RepeatedRequest } from '../failures/repeated-request.ts'
 import type { BrokerStateName } from './lifecycle.ts'
 
 /** Options of {@link ReaderProgress}. */
 export interface ReaderProgressOptions {
   /** Resolves when every reader has processed the first `offset` records without an error. */
   readonly reached: (offset: Offset) => Promise<void>
+  /** Resolves with the image's offset, once that has everything that was committed before the call. */
+  readonly barrier: () => Promise<Offset>
   /** Whether only publishers can be failing, which `broker.partitions` does not depend on. */
   readonly toleratesFailures: () => boolean
   /** Whether the broker should give up leaderships that it has, while its readers fail or are only slow. */
@@ -18,10 +21,12 @@ export interface ReaderProgressOptions {
 const recoverySessions = 5
 
 interface Wait {
-  readonly offset: Offset
+  /** Infinity until a barrier has confirmed the image. */
+  offset: Offset
   readonly state: BrokerStateName
   readonly sinceMs: number
   readonly end: () => void
+  readonly reject: (error: unknown) => void
   hasGivenUp: boolean
 }
 
@@ -33,6 +38,7 @@ export class ReaderProgress {
   readonly #options: ReaderProgressOptions
   /** Oldest first. */
   readonly #waits = new Set<Wait>()
+  readonly #confirmation: RepeatedRequest
   #offset = 0
   /**
    * Added to a session for readers that have proved slow, and not hung, since the broker last served. Giving up changes the metadata
@@ -42,6 +48,7 @@ export class ReaderProgress {
 
   constructor(options: ReaderProgressOptions) {
     this.#options = options
+    this.#confirmation = new RepeatedRequest(() => this.#confirm(), options, 'catch up with the metadata')
   }
 
   /** The number of metadata records that every reader has received, with or without an error. */
@@ -63,11 +70,22 @@ export class ReaderProgress {
       this.#graceMs = serves ? 0 : 2 * (this.#options.clock.now() - wait.sinceMs)
       resolve()
     }
-    const wait: Wait = { offset, state, sinceMs: this.#options.clock.now(), end, hasGivenUp: false }
+    const wait: Wait = {
+      offset: Infinity,
+      state,
+      sinceMs: this.#options.clock.now(),
+      end,
+      reject,
+      hasGivenUp: false,
+    }
     this.#waits.add(wait)
-    this.#options.reached(offset).then(end, reject)
-    this.advance(this.#offset)
+    if (state === 'starting') this.#awaitReaders(wait, offset)
+    else this.#confirmation.wake()
     return promise
+  }
+
+  close(): void {
+    this.#confirmation.close()
   }
 
   /** Called for each heartbeat. */
@@ -79,13 +97,29 @@ export class ReaderProgress {
     const isFailing = this.#offset >= wait.offset
     const sessions = wait.state === 'recovery' ? recoverySessions : 1
     if (!isFailing && clock.now() - wait.sinceMs < sessions * sessionTimeoutMs + this.#graceMs) return false
-    if (!blocksPartitions(isFailing)) return false
+    // An image that lags does not show what the broker leads.
+    const isLagging = wait.offset === Infinity
+    if (!isLagging && !blocksPartitions(isFailing)) return false
+    const cause = isLagging ? 'its lagging copy of the metadata' : 'a publisher or reader'
     const code: BrokerErrorCode = 'BROKER_NOT_SERVING'
     logger.warn(
-      { code, offset: wait.offset },
-      'a publisher or reader keeps the broker from serving, so it gives up its leaderships until that has caught up',
+      { code, offset: isLagging ? this.#offset : wait.offset },
+      `${cause} keeps the broker from serving, so it gives up its leaderships until that has caught up`,
     )
     return (wait.hasGivenUp = true)
+  }
+
+  /** The heartbeat that has unfenced the broker can resolve while the image still has the leaderships from before its fencing. */
+  async #confirm(): Promise<void> {
+    const unconfirmed = [...this.#waits].filter(({ offset }) => offset === Infinity)
+    const offset = await this.#options.barrier()
+    for (const wait of unconfirmed) this.#awaitReaders(wait, offset)
+  }
+
+  #awaitReaders(wait: Wait, offset: Offset): void {
+    wait.offset = offset
+    this.#options.reached(offset).then(wait.end, wait.reject)
+    this.advance(this.#offset)
   }
 
   /** A broker that has not served yet may have opened none of its partitions. */

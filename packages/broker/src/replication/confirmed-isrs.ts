@@ -18,6 +18,8 @@ import { isActive, type IsrProposal } from './isr-proposal.ts'
 /** Options of {@link ConfirmedIsrs}. */
 export interface ConfirmedIsrsOptions extends CatchUpPorts {
   readonly brokerId: number
+  /** Whether the leaderships of that id belong to another process. */
+  readonly isDisplaced: (image: ControllerImage) => boolean
   /** A partition has an ISR change to send. */
   readonly onProposal: (partition: PartitionName) => void
 }
@@ -110,10 +112,10 @@ export class ConfirmedIsrs implements ChangeReader<Controller>, DeltaPublisher, 
   }
 
   #review(image: ControllerImage, { topicId, partitionId }: PartitionName): void {
-    const { brokerId, onProposal } = this.#options
+    const { brokerId, isDisplaced, onProposal } = this.#options
     const key = partitionKey(topicId, partitionId)
     const partition = image.partitions.get([topicId, partitionId])
-    if (partition?.leader !== brokerId) return this.#end(key)
+    if (partition?.leader !== brokerId || isDisplaced(image)) return this.#end(key)
     if (this.#rounds.get(key)?.partition.partitionEpoch !== partition.partitionEpoch) this.#end(key)
     const outside = partition.replicas.filter((id) => !partition.isr.includes(id))
     const isRecovering = partition.leaderRecoveryState !== 0

@@ -17,6 +17,8 @@ export interface DirectoryAssignmentsOptions {
   readonly partitions: Pick<PartitionTable, 'get' | 'misplaced'>
   /** @default every replica is online */
   readonly offline?: OfflineReplicas | undefined
+  /** Awaited after replicas were taken offline, and before they count as reported. @default nothing is awaited */
+  readonly untilInImage?: (() => Promise<unknown>) | undefined
   readonly store: Pick<ControllerChannel, 'execute'>
 }
 
@@ -95,7 +97,7 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
   }
 
   async #assign(brokerEpoch: number, assignments: readonly Assignment[]): Promise<void> {
-    const { brokerId, store } = this.#options
+    const { brokerId, store, untilInImage } = this.#options
     for (let from = 0; from < assignments.length; from += maxReplicasInRequest) {
       const some = assignments.slice(from, from + maxReplicasInRequest)
       await store.execute.assignReplicasToDirectories({
@@ -103,6 +105,7 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
         brokerEpoch,
         directories: byDirectory(some),
       })
+      if (some.some(({ directory }) => isOffline(directory))) await untilInImage?.()
       for (const { onReported } of some) onReported?.()
     }
   }

@@ -12,6 +12,7 @@ function readers({ isTolerant = false, leads = true, hasSuccessor = true } = {})
   let reached = Promise.withResolvers<void>()
   const progress = new ReaderProgress({
     reached: () => reached.promise,
+    barrier: async () => 10,
     toleratesFailures: () => isTolerant,
     blocksPartitions: (isFailing) => broker.leads && (isFailing || hasSuccessor),
     clock,
