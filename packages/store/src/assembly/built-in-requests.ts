@@ -13,6 +13,7 @@ import type { CommandRequest, Reply } from '../protocol/reply.ts'
 import { migrateCommand } from '../state-machine/migrations/migrations.ts'
 import { consumerCommand } from '../state-machine/system/consumer-command.ts'
 import { consumersCommand } from '../state-machine/system/consumers-command.ts'
+import { idCommand } from '../state-machine/system/id-command.ts'
 import { importCommand } from '../state-machine/system/import-command.ts'
 import { lineageCommand } from '../state-machine/system/lineage-command.ts'
 import type { ChangeServer } from '../features/changes/node/change-server.ts'
@@ -187,6 +188,7 @@ export function builtInRequests(
     { name: consumersCommand, runsOn: 'leader', needs: consumerNeeds, screen },
     { name: announceCommand, runsOn: 'leader', needs: nodesOnly },
     { name: endCommand, runsOn: 'leader', needs: nodesOnly },
+    { name: idCommand, runsOn: 'leader', needs: nodesOnly },
     { name: importCommand, runsOn: 'leader', needs: nodesOnly },
     { name: lineageCommand, runsOn: 'leader', needs: nodesOnly },
     { name: migrateCommand, runsOn: 'leader', needs: nodesOnly },

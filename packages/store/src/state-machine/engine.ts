@@ -35,6 +35,7 @@ import { action } from '../schema/record.ts'
 import { Loader, type LoaderOptions } from './snapshots/loader.ts'
 import { consumer, consumerCommand } from './system/consumer-command.ts'
 import { consumers, consumersCommand } from './system/consumers-command.ts'
+import { assignId, idCommand } from './system/id-command.ts'
 import { importCommand, importEventsCommand } from './system/import-command.ts'
 import { emptyState, snapshotOf } from './snapshots/snapshot.ts'
 import { beginLineage, lineageCommand } from './system/lineage-command.ts'
@@ -87,6 +88,7 @@ export class Engine<D extends Definition = Definition> {
       .set(consumerCommand, { command: consumer, scope })
       .set(consumersCommand, { command: consumers, scope })
       .set(lineageCommand, { command: beginLineage, scope })
+      .set(idCommand, { command: assignId, scope })
       .set(importCommand, { command: importEventsCommand, scope })
     for (const [name, { command }] of commands) explained(name, () => bodyOf(command).input)
     const { handlers } = this.#compiled

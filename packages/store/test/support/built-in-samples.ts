@@ -51,6 +51,7 @@ export function builtInSamples(engine: Engine<Any>, offset: number, tableId: str
     '.purge': [encodePurgeMessage({ do: 'purge' })],
     '.migrate': [Uint8Array.of(0)],
     '.import': packed('.import', { count: 0, checksum: 0, records: new Uint8Array(), isChecked: true }),
+    '.id': packed('.id', { id: 'sample' }),
     '.lineage': packed('.lineage', { id: '0123456789ab', restoredAt: 0 }),
     '.consumer': packed('.consumer', { name: 'mail', request: { kind: 'remove' } }),
     '.consumers': packed('.consumers', { name: 'mail', request: { kind: 'pause' } }),

@@ -1,6 +1,7 @@
 import type { ConsumerManagement } from '../../features/consumers/client/consumer.ts'
 import type { Commands } from '../../client/calls/commands-of.ts'
 import type { SubscribeOptions } from '../../client/events/event-streams.ts'
+import { identityKey } from '../../assembly/store-identity.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Store } from '../../assembly/store.ts'
 import type { Members } from '../../protocol/members.ts'
@@ -42,7 +43,11 @@ export function resettingStore<D extends Definition>(nodes: NodeSuccession<D>): 
     remove: (id, options) => nodes.withOpen((node) => node.members.remove(id, options)),
     transferLeadership: (to) => nodes.withOpen((node) => node.members.transferLeadership(to)),
   }
-  const store: Store<D> = {
+  const store: Store<D> & Pick<StoreNode<D>, typeof identityKey> = {
+    [identityKey]: {
+      current: () => nodes.shown[identityKey].current(),
+      assign: () => nodes.withOpen((node) => node[identityKey].assign()),
+    },
     get image() {
       return nodes.shown.image
     },

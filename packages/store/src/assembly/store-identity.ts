@@ -1,0 +1,47 @@
+import { errorCode, type Random, randomId } from '@quorate/base'
+import type { Caller } from '../client/calls/caller.ts'
+import type { State } from '../state-machine/image/state.ts'
+import type { Machine } from '../state-machine/machine.ts'
+import { idCommand, idOf } from '../state-machine/system/id-command.ts'
+
+/** The property of a store that holds its {@link StoreIdentity}. */
+export const identityKey: unique symbol = Symbol.for('quorate.identity')
+
+/**
+ * A random id in a store's replicated state, by which data outside the store can name it. The ids of a quorum, a directory and a
+ * shared log change when the store is moved or grows into a quorum; this one stays.
+ */
+export interface StoreIdentity {
+  /** By this node's state, so take a barrier first. A store has no id until `assign`. */
+  current(): string | undefined
+  /** Resolves with the id once it is committed, or with `undefined` if the leader cannot assign one. */
+  assign(): Promise<string | undefined>
+}
+
+interface IdentifiedNode {
+  readonly parts: { readonly engine: Machine; readonly random: Random }
+  readonly commands: Pick<Caller, 'call'>
+  replicated(): { readonly state: State }
+}
+
+/** A leader of release 0.11 lacks the command. With authorization, it knows no permission that would allow it. */
+const ofEarlierLeader: ReadonlySet<string | undefined> = new Set([
+  'STORE_COMMAND_UNKNOWN',
+  'STORE_NOT_AUTHORIZED',
+])
+
+export function storeIdentity(node: IdentifiedNode): StoreIdentity {
+  return {
+    current: () => idOf(node.replicated().state),
+    async assign() {
+      const { engine, random } = node.parts
+      const input = engine.encodeInput(idCommand, { id: randomId(random) })
+      try {
+        return await node.commands.call(idCommand, input, (answer) => engine.decodeAnswer(answer) as string)
+      } catch (error) {
+        if (ofEarlierLeader.has(errorCode(error))) return undefined
+        throw error
+      }
+    },
+  }
+}
