@@ -1,15 +1,18 @@
 import { abandonedStop } from './data/abandoned-stop.ts'
 import { abstention } from './data/abstention.ts'
 import { addresses } from './data/addresses.ts'
+import { balancerRows } from './data/balancer.ts'
 import { replicasInDoubt } from './data/doubt.ts'
 import { firstLoad } from './data/first-load.ts'
 import { fleets } from './data/fleets.ts'
 import { log, logSet, mergedLogs, raft } from './data/logs.ts'
 import { node } from './data/node.ts'
+import { packedChecks } from './data/packed-checks.ts'
 import { packedTypes } from './data/packed-types.ts'
 import { partitions } from './data/partitions.ts'
 import { retargetedReassignment } from './data/reassignment.ts'
 import { awaitedResumePoint } from './data/resume-point.ts'
+import { emptyReplicas, shardServers } from './data/shards.ts'
 import { backup, coordination, migrated, store } from './data/stores.ts'
 import { testFixture } from './data/test-fixture.ts'
 import { transactions } from './data/transactions.ts'
@@ -36,3 +39,7 @@ testFixture('awaited-resume-point', awaitedResumePoint)
 testFixture('retargeted-reassignment', retargetedReassignment)
 testFixture('packed-types', packedTypes)
 testFixture('first-load', firstLoad)
+testFixture('packed-checks', packedChecks)
+testFixture('empty-replicas', emptyReplicas)
+testFixture('balancer-rows', balancerRows)
+testFixture('shard-servers', shardServers)

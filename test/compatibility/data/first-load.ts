@@ -23,6 +23,8 @@ export const firstLoad: Fixture = {
     await using first = await open(1)
     await using second = await open(2)
     await first.execute.register({ user: 'ann', email: 'ann@example.com' })
+    // This waits until the permanent history is on. A backup of an earlier snapshot would warn.
+    await Array.fromAsync(first.events({}))
     for (const store of [first, second]) {
       await store.barrier()
       await store.snapshot()

@@ -15,7 +15,7 @@ async function reassign(store: Metadata, partitionIndex: number, replicas: numbe
   })
 }
 
-async function addToIsr(store: Metadata, partitionIndex: number, added: number): Promise<void> {
+export async function addToIsr(store: Metadata, partitionIndex: number, added: number): Promise<void> {
   const { topicId, leader, leaderEpoch, partitionEpoch, isr } = partitionOf(store, partitionIndex)
   const newIsrWithEpochs = [...isr, added].map((brokerId) => ({ brokerId }))
   await store.execute.alterPartition({

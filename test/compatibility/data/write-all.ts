@@ -13,6 +13,7 @@ import {
   encryptedArchive,
   forkedArchive,
 } from './archives.ts'
+import { balancerRows } from './balancer.ts'
 import { consumerFailures, consumerTrial } from './consumer-failures.ts'
 import { consumerOptions } from './consumer-options.ts'
 import { consumers } from './consumers.ts'
@@ -36,11 +37,13 @@ import { fleets } from './fleets.ts'
 import { continuedIndex, history, historyBackup } from './histories.ts'
 import { log, logSet, mergedLogs, raft } from './logs.ts'
 import { node } from './node.ts'
+import { packedChecks } from './packed-checks.ts'
 import { packedTypes } from './packed-types.ts'
 import { partitions } from './partitions.ts'
 import { retargetedReassignment } from './reassignment.ts'
 import { awaitedResumePoint } from './resume-point.ts'
 import { afterPurge, beforePurge, duringPurge, shedding, storedTags } from './rewrites.ts'
+import { emptyReplicas, shardServers } from './shards.ts'
 import { backup, coordination, migrated, store } from './stores.ts'
 import { tableLayout } from './table-layout.ts'
 import { transactions } from './transactions.ts'
@@ -103,6 +106,10 @@ const fixtures = {
   'first-load': firstLoad,
   'postgresql-id': postgresqlId,
   'etcd-id': etcdId,
+  'packed-checks': packedChecks,
+  'empty-replicas': emptyReplicas,
+  'balancer-rows': balancerRows,
+  'shard-servers': shardServers,
 }
 
 for (const [name, fixture] of Object.entries(fixtures)) {
