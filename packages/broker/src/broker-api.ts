@@ -30,7 +30,8 @@ export interface Broker extends AsyncDisposable {
    * Takes a local replica out of service: it leaves the ISR, and another replica leads. The suspension lasts until `resume`, until the
    * replica leaves this broker, or until the broker stops. Repeat it in the first call of a publisher, which may await it.
    *
-   * It resolves when the controller has recorded it, and retries until then. With `hasLostData`, the replica then counts as empty,
+   * It resolves when the controller has recorded it and the broker's image has it, and retries until then.
+   * With `hasLostData`, the replica then counts as empty,
    * and the caller may erase it. Without it, the controller may elect the replica again after `resume`. `signal` ends only the wait.
    * A caller that erases nothing may ignore the promise.
    *

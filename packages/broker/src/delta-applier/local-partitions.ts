@@ -11,7 +11,10 @@ export type PartitionName = Pick<Partition, 'topicId' | 'partitionId'>
 /** A partition that has a replica on this broker, and the role of this broker in it. */
 export interface LocalPartition extends Partition {
   readonly topicName: string
-  /** Every replica other than the leader is a follower, also while the partition has no leader. */
+  /**
+   * Every replica other than the leader is a follower, also while the partition has no leader. While another process has a running
+   * broker's id, that broker gets the leaderships of its id as a follower, with `leader: -1`.
+   */
   readonly role: 'leader' | 'follower'
 }
 
