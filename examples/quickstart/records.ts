@@ -97,6 +97,7 @@ export class RecordTraffic {
 
   async #produce(): Promise<void> {
     for (let send = 0; !this.#isFinishing; send++) {
+      // After a leader change, kafkajs can drop records of a call that spans partitions.
       const partition = send % partitions
       const values = Array.from(
         { length: recordsPerSend },

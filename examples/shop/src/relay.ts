@@ -1,5 +1,5 @@
 import type { Consumer, Store, StoredEvent } from '@quorate/store'
-import { Kafka, logLevel, Partitioners, type Producer } from 'kafkajs'
+import { Kafka, logLevel, type Message, Partitioners, type PartitionMetadata, type Producer } from 'kafkajs'
 import type { shop } from './shop.ts'
 
 const [id, topic] = ['shop-relay', 'shop-events']
@@ -7,6 +7,7 @@ const [id, topic] = ['shop-relay', 'shop-events']
 /** A producer, and the offset of the last event that Kafka has. */
 interface Session {
   readonly producer: Producer
+  readonly partitionOf: (message: Message) => number
   readonly signal: AbortSignal
   sent: number
 }
@@ -45,12 +46,19 @@ export async function relay(store: Store<typeof shop>, brokers: string[]): Promi
 }
 
 async function begin(kafka: Kafka, signal: AbortSignal, next: StoredEvent): Promise<Session> {
-  const createPartitioner = Partitioners.DefaultPartitioner
+  const partitioner = Partitioners.DefaultPartitioner()
+  let partitionMetadata: PartitionMetadata[]
+  const partitionOf = (message: Message): number => partitioner({ topic, partitionMetadata, message })
   const producer = kafka.producer({
     transactionalId: id,
     idempotent: true,
     maxInFlightRequests: 1,
-    createPartitioner,
+    metadataMaxAge: 5_000,
+    // Only a partitioner sees the producer's metadata, from which the relay learns of added partitions.
+    createPartitioner: () => (given) => {
+      partitionMetadata = given.partitionMetadata
+      return partitioner(given)
+    },
   })
   const admin = kafka.admin()
   try {
@@ -62,7 +70,9 @@ async function begin(kafka: Kafka, signal: AbortSignal, next: StoredEvent): Prom
     // Kafka deletes the offsets of a group after seven idle days. The store's position is then the only one.
     if (sent < 0 && next.offset > 1)
       process.emitWarning(`Kafka has no offset of ${id}; continuing at the event ${next.offset}`)
-    return { producer, signal, sent }
+    const { topics } = await admin.fetchTopicMetadata({ topics: [topic] })
+    partitionMetadata = topics[0]!.partitions
+    return { producer, partitionOf, signal, sent }
   } catch (error) {
     await producer.disconnect()
     throw error
@@ -79,7 +89,15 @@ async function send(session: Session, events: readonly StoredEvent[]): Promise<v
     value: JSON.stringify(data),
     headers: { offset: String(offset), type },
   }))
-  await transaction.send({ topic, messages })
+  // After a leader change, kafkajs can drop records of a call that spans partitions, and still resolve.
+  for (const [partition, group] of Map.groupBy(messages, session.partitionOf)) {
+    const results = await transaction.send({
+      topic,
+      messages: Array.from(group, (message) => ({ ...message, partition })),
+    })
+    // It also drops the records of a partition that its metadata lacks, as a lagging broker's may.
+    if (results.length === 0) throw new Error(`the producer does not know partition ${partition} of ${topic}`)
+  }
   await transaction.sendOffsets({
     consumerGroupId: id,
     topics: [{ topic, partitions: [{ partition: 0, offset: String(last) }] }],

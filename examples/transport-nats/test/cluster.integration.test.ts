@@ -134,6 +134,7 @@ t.test('a Kafka topic keeps three in-sync replicas through a restart of NATS', {
   const admin = kafka.admin()
   const producer = kafka.producer({
     createPartitioner: Partitioners.DefaultPartitioner,
+    // A retry of kafkajs can drop records of a call that spans partitions.
     retry: { retries: 0 },
   })
   for (const client of [admin, producer]) {
