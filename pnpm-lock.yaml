@@ -783,6 +783,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       '@quorate/transport-memory':
         specifier: workspace:^
         version: link:../transport-memory
@@ -1341,6 +1344,9 @@ importers:
       '@quorate/base':
         specifier: workspace:^
         version: link:../packages/base
+      '@quorate/transport':
+        specifier: workspace:^
+        version: link:../packages/transport
       selfsigned:
         specifier: 'catalog:'
         version: 5.5.0

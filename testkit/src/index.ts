@@ -1,4 +1,5 @@
 export { type GuideProject, guideProject } from './guide-project.ts'
+export { type LaggingTransport, laggingTransport } from './lagging-transport.ts'
 export { Network, type Place } from './network.ts'
 export { ask, childNodeOptions, launch, nextMessage, outputOf, startChild, terminate } from './process.ts'
 export { Program, type ProgramOptions } from './program.ts'

@@ -21,8 +21,13 @@ export const createTopics = serve(CreateTopics, async ({ topics, validateOnly },
     ({ name }) => (mayCreateAll ? undefined : call.access.denial('create', 'topic', name)),
     async (execute, accepted) => (await execute.createTopics({ topics: accepted, validateOnly })).topics,
   )
-  const accepted = topics.filter((_, index) => !isFailure(results[index]))
-  const image = validateOnly ? withTopics(services.store.image, accepted) : services.store.image
+  const local = services.store.image
+  // A command also resolves if the image lags past its deadline.
+  const missing = topics.filter((_, index) => {
+    const result = results[index]!
+    return !isFailure(result) && (validateOnly || local.topics.get(result.topicId) === undefined)
+  })
+  const image = missing.length === 0 ? local : withTopics(local, missing)
   return {
     throttleTimeMs: throttleTimeOf(results),
     topics: Array.from(results, (result, index) => {
@@ -54,11 +59,13 @@ function withTopics(
   topics: KafkaRequest<typeof CreateTopics>['topics'],
 ): ControllerImage {
   const records = topics.flatMap(({ name: resourceName, configs }, index): ControllerRecord[] => {
-    if (topicNamed(image, resourceName) !== undefined) return []
+    // The controller has accepted the name, so this topic is another one, with other configs.
+    const other = topicNamed(image, resourceName)
     const resource = { type: 'ConfigRecord', resourceType: ConfigResource.topic, resourceName } as const
     const topic: ControllerRecord[] = [
       { type: 'TopicRecord', topicId: `validated-${index}`, name: resourceName },
     ]
+    if (other !== undefined) topic.unshift({ type: 'RemoveTopic', topicId: other.topicId })
     return topic.concat(
       configs.flatMap(({ name, value }) => (value === null ? [] : [{ ...resource, name, value }])),
     )

@@ -1,6 +1,7 @@
 import { type Clock, errorCode, sleep } from '@quorate/base'
 import { type Controller, type Credential, supportedFeatures } from '@quorate/controller'
 import { Refusal, type Store } from '@quorate/store'
+import { untilCurrent } from './readiness.ts'
 
 /** A controller's registration, and what it needs to bootstrap the cluster. */
 export interface Introduction {
@@ -27,11 +28,11 @@ const ends: ReadonlySet<string | undefined> = new Set(['STORE_CLOSED', 'STORE_FA
 /**
  * Bootstraps the cluster if necessary, and registers this controller. Every controller does both, in any order.
  *
- * @returns when both are committed; it waits indefinitely for a leader
+ * @returns when both are in this node's image; it waits indefinitely for a leader
  * @throws the refusal INCONSISTENT_CLUSTER_ID: the quorum belongs to another cluster; STORE_CLOSED, STORE_FAILED, the signal's reason
  */
 export async function introduceController(
-  store: Pick<Store<Controller>, 'attempt'>,
+  store: Store<Controller>,
   { clusterId, firstUsers, listeners, ...controller }: Introduction,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<void> {
@@ -45,6 +46,9 @@ export async function introduceController(
         listeners: [...listeners],
         features: [...supportedFeatures],
       })
+      // A command also resolves if the image lags past its deadline.
+      const registered = store.image.controllers.get(controller.controllerId)
+      if (registered?.incarnationId !== controller.incarnationId) await untilCurrent({ clock, store }, signal)
       return
     } catch (error) {
       signal.throwIfAborted()
