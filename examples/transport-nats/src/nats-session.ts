@@ -17,7 +17,8 @@ export async function openSession(
     maxReconnectAttempts: -1,
     reconnectTimeWait: 250,
     pingInterval: 5_000,
-    ...options,
+    // An explicit `undefined` would replace these defaults, and also the client's own.
+    ...Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)),
   })
   const maxPayload = nats.info!.max_payload
   let current = new AbortController()

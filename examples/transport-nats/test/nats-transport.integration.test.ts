@@ -168,3 +168,18 @@ t.test('the example program keeps a store on three nodes', { skip }, async (t) =
   const command = [process.execPath, join(import.meta.dirname, '../src/main.ts'), server.address]
   t.equal(await outputOf(command, '', { env: { ...process.env, NODE_OPTIONS: '' } }), 'hello over NATS\n')
 })
+
+t.test('a transport with undefined options reconnects, as by default', { skip }, async (t) => {
+  await using server = await startNats()
+  const unset: object = { reconnect: undefined, maxReconnectAttempts: undefined, pingInterval: undefined }
+  await using transport = await openNatsTransport({
+    servers: server.address,
+    name: 'one',
+    warn: ignore,
+    ...unset,
+  })
+  await using listener = await transport.listen('one', echo)
+  await server.kill()
+  await server.start()
+  await t.resolves(untilReachable(transport, listener.address))
+})

@@ -52,7 +52,7 @@ export interface LogSet extends AsyncDisposable {
   /**
    * Opens a log and verifies its first and last chunk. Closing it does not affect the others.
    *
-   * @param options Limits of this log that differ from the set's.
+   * @param options Limits of this log that differ from the set's. A retention that is explicitly `undefined` has no limit.
    * @throws LOG_NOT_FOUND, LOG_LOCKED (it is open, or being created or deleted), LOG_DAMAGED, LOG_CLOSED, LOG_IO, TypeError
    */
   open(name: string, options?: LogLimitOptions): Promise<Log>

@@ -1,3 +1,4 @@
+import { withDefaults } from '@quorate/base/internal'
 import { z } from 'zod'
 import type { LogDatabase } from '../database.ts'
 import type { LogLimits } from '../level-log.ts'
@@ -57,7 +58,9 @@ export function parseOpenSetOptions(options: OpenLogSetOptions): z.output<typeof
 
 /** The limits of one log of a set: those of the set, overridden by `options`. @throws TypeError */
 export function parseLogOptions(set: LogLimits, options: LogLimitOptions): LogLimits {
-  return parse(logSchema, { ...set, ...options })
+  // An undefined retention means no limit. Taking the set's instead would delete records that the caller keeps.
+  const { retentionBytes, retentionMs, ...sizes } = set
+  return parse(logSchema, { retentionBytes, retentionMs, ...withDefaults(sizes, options) })
 }
 
 /** Makes sure that a log can be called `name`. @throws TypeError */

@@ -3,6 +3,7 @@ import { MemoryLevel } from 'memory-level'
 import t from 'tap'
 import { createLog, createLogSet, openLog, openLogSet } from '../../src/index.ts'
 import type { LogSet, OpenLogSetOptions } from '../../src/index.ts'
+import { parseLogOptions } from '../../src/set/options.ts'
 import { FaultyDatabase } from '../faulty-database.ts'
 
 const payload = Buffer.from('payload')
@@ -257,4 +258,12 @@ t.test('a set includes the logs that its database held before the set was create
   await again.create('early')
   t.equal((await again.open('early')).endOffset, 0)
   t.equal(await database.get('!other!key'), 'of another user')
+})
+
+t.test("a size that is undefined is the set's, and a retention that is undefined has no limit", async (t) => {
+  const sizes = { maxBatchBytes: 1, maxChunkBytes: 2, segmentBytes: 3, segmentMs: 4 }
+  const limits = { ...sizes, retentionBytes: 5, retentionMs: 6 }
+  const unset = Object.fromEntries(Object.keys(limits).map((name) => [name, undefined]))
+  t.strictSame(parseLogOptions(limits, unset), { ...unset, ...sizes })
+  t.strictSame(parseLogOptions(limits, {}), limits)
 })

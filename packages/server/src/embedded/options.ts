@@ -1,4 +1,5 @@
 import { type Logger, warningLogger } from '@quorate/base'
+import { withDefaults } from '@quorate/base/internal'
 import { type KafkaSettings, kafkaSettings } from '@quorate/kafka'
 import type { TlsOptions } from '@quorate/transport-tcp'
 import { z } from 'zod'
@@ -94,7 +95,7 @@ const schema = z
     sessionTimeoutMs: z.int().min(100).default(3_000),
     settings: object<object>()
       .default({})
-      .transform((given): z.input<typeof kafkaSettings> => ({ ...testSettings, ...given }))
+      .transform((given): z.input<typeof kafkaSettings> => withDefaults(testSettings, given))
       .pipe(kafkaSettings),
     replication: object<NonNullable<NodeKafkaOptions['replication']>>().default({}),
     logger: object<Logger>().default(() => warningLogger(['CONFIG_WITHOUT_EFFECT'])),

@@ -56,8 +56,8 @@ export async function openBrokerRole(
     ...brokerOptions,
     endPoints: [...brokerOptions.endPoints, ...kafka.endPoints],
     replication: {
-      maxFrameBytes: network.transport?.maxFrameBytes,
       ...replication,
+      maxFrameBytes: replication?.maxFrameBytes ?? network.transport?.maxFrameBytes,
       storage,
       connect: peerConnector(network, ports),
     },

@@ -259,3 +259,21 @@ t.test('the commands for Kafka recognize a store, and name the right command', a
     'store recover',
   )
 })
+
+t.test('a restore prints the warnings of a target whose logger is undefined', async (t) => {
+  const root = t.testdir()
+  const [file, target] = [join(root, 'backup'), join(root, 'target.mjs')]
+  await using store = await openLibrary(join(root, 'store'))
+  await json('store backup', file, ...store.at)
+  const options = {
+    path: join(root, 'restored'),
+    id: 1,
+    peers: { 1: await freeAddress() },
+    onRestore: 'reset',
+  }
+  writeFileSync(target, `export default () => ({ ...${JSON.stringify(options)}, logger: undefined })`)
+  t.match(await run(['store', 'restore', file, '--definition', definition, '--target', target]), {
+    code: 0,
+    stderr: /ignores `onRestore/,
+  })
+})

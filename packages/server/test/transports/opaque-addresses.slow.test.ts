@@ -30,6 +30,8 @@ async function open(t: Test, addresses: readonly string[], maxFrameBytes = 256 *
         kafka: {
           listeners: [{ name: 'CLIENT', host: '127.0.0.1', port: 0 }],
           storage: memoryPartitionStorage(),
+          // This must not hide the transport's limit.
+          replication: { maxFrameBytes: undefined },
         },
       }),
     )

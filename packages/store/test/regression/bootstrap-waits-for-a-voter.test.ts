@@ -26,3 +26,11 @@ t.test('STORE_NO_LEADER names the voter for which a bootstrap waits', async (t) 
   await setTimeout(1_000)
   await t.rejects(first.barrier(), lacksMajority)
 })
+
+t.test('an undefined option of Raft does not cancel waitForPeers', async (t) => {
+  const { open } = await threeNodes(t)
+  const options = { waitForPeers: true, raft: { waitForAllVoters: undefined } }
+  const [first] = await Promise.all([1, 2].map((id) => open(id, definition, options)))
+  await setTimeout(60_000)
+  await t.rejects(first.barrier(), { message: /the new quorum waits for voter 3;/ })
+})

@@ -1,4 +1,5 @@
 import { closers } from '@quorate/base'
+import { withDefaults } from '@quorate/base/internal'
 import { openRaft, type RaftNode, type RaftOptions, type RaftTransport } from '@quorate/raft'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { guardCopy } from '../../backends/raft/copy-guard.ts'
@@ -72,9 +73,7 @@ export async function openMember(
     }
     const guarded = isCopying === undefined ? quorum : guardCopy(quorum, isCopying)
     const node = {
-      waitForAllVoters: options.waitForPeers,
-      skipsRetainedLog: path !== undefined,
-      ...raft,
+      ...withDefaults({ waitForAllVoters: options.waitForPeers, skipsRetainedLog: path !== undefined }, raft),
       ...(metrics && { metrics }),
       ...disk,
       voters,

@@ -1,3 +1,4 @@
+import { withDefaults } from '@quorate/base/internal'
 import {
   type ArchiveSource,
   identifyStore,
@@ -134,7 +135,7 @@ async function restore(file: string | undefined, command: RestoreCommand, termin
     terminal.report?.(
       `${phase}: ${bytesView(bytes)}${totalBytes === undefined ? '' : ` of ${bytesView(totalBytes)}`}`,
     )
-  const target = { logger: warningsTo(terminal.warn), ...(await targetOf(command)) }
+  const target = withDefaults({ logger: warningsTo(terminal.warn) }, await targetOf(command))
   const restored = await library.restoreStore(definition, from, target, {
     minOffset,
     signal: terminal.signal,
