@@ -61,8 +61,12 @@ export class ReaderProgress {
     for (const wait of this.#waits) if (this.#isTolerated(wait)) wait.end()
   }
 
-  /** Resolves when a broker in `state` may go on. Rejects if the readers are stopped first. */
-  caughtUp(offset: Offset, state: BrokerStateName): Promise<void> {
+  /**
+   * Resolves when a broker in `state` may go on. Rejects if the readers are stopped first.
+   *
+   * @param offset - `undefined` for everything that is committed
+   */
+  caughtUp(offset: Offset | undefined, state: BrokerStateName): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     const end = (): void => {
       if (!this.#waits.delete(wait)) return
@@ -79,8 +83,8 @@ export class ReaderProgress {
       hasGivenUp: false,
     }
     this.#waits.add(wait)
-    if (state === 'starting') this.#awaitReaders(wait, offset)
-    else this.#confirmation.wake()
+    if (offset === undefined) this.#confirmation.wake()
+    else this.#awaitReaders(wait, offset)
     return promise
   }
 
@@ -109,7 +113,6 @@ export class ReaderProgress {
     return (wait.hasGivenUp = true)
   }
 
-  /** The heartbeat that has unfenced the broker can resolve while the image still has the leaderships from before its fencing. */
   async #confirm(): Promise<void> {
     const unconfirmed = [...this.#waits].filter(({ offset }) => offset === Infinity)
     const offset = await this.#options.barrier()

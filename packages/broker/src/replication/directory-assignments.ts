@@ -17,7 +17,7 @@ export interface DirectoryAssignmentsOptions {
   readonly partitions: Pick<PartitionTable, 'get' | 'misplaced'>
   /** @default every replica is online */
   readonly offline?: OfflineReplicas | undefined
-  /** Awaited after replicas were taken offline, and before they count as reported. @default nothing is awaited */
+  /** Awaited before an offline replica counts as reported, unless `partitions` shows the change. @default nothing is awaited */
   readonly untilInImage?: (() => Promise<unknown>) | undefined
   readonly store: Pick<ControllerChannel, 'execute'>
 }
@@ -105,9 +105,17 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
         brokerEpoch,
         directories: byDirectory(some),
       })
-      if (some.some(({ directory }) => isOffline(directory))) await untilInImage?.()
+      if (untilInImage && some.some((one) => isOffline(one.directory) && !this.#isInImage(one)))
+        await untilInImage()
       for (const { onReported } of some) onReported?.()
     }
+  }
+
+  /** A directory that the image had before proves nothing, because the image may lack a return to service in between. */
+  #isInImage({ partition, directory }: Assignment): boolean {
+    const { brokerId, partitions } = this.#options
+    const now = partitions.get(partition.topicId, partition.partitionId) ?? partition
+    return directoryOf(partition, brokerId) !== directory && directoryOf(now, brokerId) === directory
   }
 }
 

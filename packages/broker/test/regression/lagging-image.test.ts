@@ -5,6 +5,7 @@ import { type BrokerOptions, type LocalChanges, openBroker } from '../../src/ind
 import { Counters } from '../shards/counters.ts'
 import { openOwnData } from '../shards/own-data.ts'
 import type { TestCluster } from '../support/cluster.ts'
+import { openCluster } from '../support/open-cluster.ts'
 import { ok, RecordCluster } from '../support/record-cluster.ts'
 
 /** Stalls the metadata disks of all three brokers for `ms`, from the moment that broker 11 has a new registration. */
@@ -88,3 +89,15 @@ t.test('an unfenced broker does not serve by an image from before its fencing', 
   await cluster.until(() => cluster.broker(11).serving)
   t.equal(cluster.broker(11).partitions.get(cluster.id.topicId, 0)!.role, 'follower')
 })
+
+t.test(
+  'with a current image, a start and a suspension take only the barrier before the registration',
+  async (t) => {
+    const { cluster, clock, ready } = await openCluster(t)
+    const barriers = t.capture(cluster.store, 'barrier', cluster.store.barrier.bind(cluster.store))
+    const broker = await ready({ isCaughtUp: () => true })
+    await cluster.create('orders', [1])
+    await clock.settle(broker.suspend(cluster.partition('orders')))
+    t.equal(barriers().length, 1)
+  },
+)

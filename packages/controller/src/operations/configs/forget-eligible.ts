@@ -47,8 +47,6 @@ function clearTopic(tx: Cluster, topicId: string, limit: number): void {
   const { rows } = tx.partitions
   if (rows.offline.of(topicId) === 0 && rows.count(topicId) <= limit)
     return writeClearElr(tx, tx.topics.get(topicId)!.name, [topicId])
-  const count = Math.min(limit, rows.ledRemembering.of(topicId))
-  if (count === 0) return
-  for (const { partitionId } of rows.those('isLedRemembering', [topicId, -1], count).partitions)
+  for (const { partitionId } of rows.ledRememberingOf(topicId, limit))
     writeChange(tx, { topicId, partitionId, eligibleLeaderReplicas: [], lastKnownElr: [] })
 }

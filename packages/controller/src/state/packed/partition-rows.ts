@@ -106,9 +106,16 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
     return this.#counts.underReplicated
   }
 
-  /** Partitions that have a leader, and also eligible or last known leaders. */
+  /** Partitions that have a leader, and also eligible or last known leaders. @internal */
   get ledRemembering(): TopicCounts {
     return this.#counts.ledRemembering
+  }
+
+  /** The first of those in a topic. @internal */
+  ledRememberingOf(topicId: string, most: number): readonly Partition[] {
+    const count = Math.min(most, this.ledRemembering.of(topicId))
+    if (count === 0) return []
+    return this.#slice((reader) => isLedRemembering(reader.summary()), [topicId, -1], count).partitions
   }
 
   /** Topics with partitions that have eligible or last known leaders. */
@@ -165,14 +172,12 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
 
   /** Partitions of one kind, paged like {@link on}. */
   those(
-    kind: 'leaderless' | 'isLedRemembering' | 'isMisled' | 'isReassigning',
+    kind: 'leaderless' | 'isMisled' | 'isReassigning',
     after = beforeAll,
     most = Infinity,
   ): PartitionSlice {
-    const isWanted = (summary: PartitionSummary): boolean => {
-      if (kind === 'isLedRemembering') return isLedRemembering(summary)
-      return kind === 'leaderless' ? summary.leader === -1 : summary[kind]
-    }
+    const isWanted = (summary: PartitionSummary): boolean =>
+      kind === 'leaderless' ? summary.leader === -1 : summary[kind]
     return this.#slice((reader) => isWanted(reader.summary()), after, most)
   }
 
