@@ -1,16 +1,22 @@
 import type { Cluster } from './cluster.ts'
 import { program } from './node-process.ts'
 
+/** A path as one word of a shell. */
+function quoted(path: string): string {
+  return /^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`
+}
+
 /** Commands that talk to a cluster that was left running, ready to paste. */
 export function keepInstructions(cluster: Cluster): string {
   const bootstrap = cluster.members.map(({ address }) => address).join(',')
-  const how = cluster.commandConfig === undefined ? '' : `\n  export COMMAND_CONFIG=${cluster.commandConfig}`
+  const how =
+    cluster.commandConfig === undefined ? '' : `\n  export COMMAND_CONFIG=${quoted(cluster.commandConfig)}`
   const login = cluster.consoleLogin === undefined ? '' : `\n${cluster.consoleLogin}`
   const pids = cluster.members.map(({ id }) => cluster.process(id).pid).join(' ')
   return `
 The cluster is still running in ${cluster.directory}. To use it:
 
-  quorate() { ${process.execPath} ${program} "$@"; }
+  quorate() { ${quoted(process.execPath)} ${quoted(program)} "$@"; }
   export BOOTSTRAP=${bootstrap}${how}
 
   quorate describe
@@ -26,6 +32,6 @@ The web console is at ${cluster.consoleUrl}${login}
 
 To stop it:
 
-  kill -9 ${pids}; rm -r ${cluster.directory}
+  kill -9 ${pids}; rm -r ${quoted(cluster.directory)}
 `
 }
