@@ -35,7 +35,7 @@ t.test('the guide to security works as it stands, step by step', async (t) => {
     text.replaceAll(/\b74([01]\d)\b/g, (_, place) => `${ports[place - 1]}`)
   const program = join(built, 'dist/server.bin.js')
   // A program, as readers have it: a function of the shell would be a process of its own in the background.
-  writeFileSync(join(cwd, 'quorate'), `#!/bin/sh\nexec node ${program} "$@"\n`, { mode: 0o755 })
+  writeFileSync(join(cwd, 'quorate'), `#!/bin/sh\nexec node '${program}' "$@"\n`, { mode: 0o755 })
   const script: string[] = ['set -e']
   for (const { file, text } of steps) {
     if (file === undefined) script.push(withPorts(text))

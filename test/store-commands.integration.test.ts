@@ -5,7 +5,7 @@ import { freeAddress } from '@quorate/base/testing'
 import { connectStore, type Ordering, openStore, type StoreAuthorization } from '@quorate/store'
 import { etcd } from '@quorate/store-etcd'
 import { postgresql } from '@quorate/store-postgresql'
-import { until } from '@quorate/testkit'
+import { until, wordsOf } from '@quorate/testkit'
 import * as etcdServers from '@quorate/testkit/etcd'
 import * as postgresqlServer from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
@@ -17,7 +17,7 @@ const definition = `${join(import.meta.dirname, '../packages/server/test/cli/sto
 const common = { logger: silentLogger, commandTimeoutMs: 30_000 }
 
 async function store(line: string): Promise<string> {
-  const { code, stdout, stderr } = await run(['store', ...line.split(' ')])
+  const { code, stdout, stderr } = await run(['store', ...wordsOf(line)])
   if (code !== 0) throw new Error(`${line}: ${stderr}`)
   return stdout
 }
@@ -98,7 +98,7 @@ t.test(
         for (const address of [listen, clients])
           for (const line of ['store rows books', 'events', `store backup ${t.testdir()}/backup`])
             t.match(
-              await run([...line.split(' '), '--bootstrap', address]),
+              await run([...wordsOf(line), '--bootstrap', address]),
               { code: 1, stdout: /^$/, stderr: /STORE_NOT_AUTHORIZED/ },
               line,
             )

@@ -4,6 +4,9 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import t from 'tap'
 import { run } from '../run.ts'
+import { isolateGit } from './isolate-git.ts'
+
+isolateGit()
 
 // `pnpm check:release`. It builds every package and installs each in its own project, which takes too long for CI.
 t.setTimeout(1_800_000)
@@ -14,8 +17,7 @@ t.test('a release goes through up to publishing, and a dry run leaves nothing be
   const owner = { repository: 'https://forge.example/acme/quorate', securityContact: 'security@example.org' }
   writeFileSync(join(root, 'release', 'owner.json'), JSON.stringify(owner))
   writeFileSync(join(root, 'CHANGELOG.md'), '# Changelog\n\n## 999.0\n\n- New.\n')
-  const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.org']
-  run('git', [...identity, 'commit', '--quiet', '--all', '--message', 'Prepare a release'], root)
+  run('git', ['commit', '--quiet', '--all', '--message', 'Prepare a release'], root)
 
   const release = [process.execPath, join(root, 'release', 'index.ts'), '999.0.0', '--dry-run']
   const { stdout, stderr } = await promisify(execFile)('env', ['-u', 'NODE_OPTIONS', ...release])

@@ -15,7 +15,7 @@ Runs the unit tests below each PATH, or all of them. A file that is named always
 
   --integration  run the slow and integration tests instead
   --all          run both suites
-  --jobs N       run N processes at once (default: one for each core, and more while a core is idle)
+  --jobs N       run N processes at once (default: one for each core that has a GiB of free memory, and more while a core is idle)
   --reverse      run the files of each process in reverse order`
 
 /** Prints `message`, and exits with the code of a wrong command line. */

@@ -4,12 +4,12 @@
  * tap's own runner starts a process for each file and adds module loaders to it, which cost more than most of these files take to run.
  */
 import { readFileSync } from 'node:fs'
-import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { bundleSources } from '../bundle-sources.ts'
 import { readArguments, refuse } from './arguments.ts'
 import { entryPoints, programsDirectory } from './bundled-programs.ts'
 import { cacheDirectory } from './bundles.ts'
+import { defaultJobs } from './default-jobs.ts'
 import { fillCache } from './fill-cache.ts'
 import { groupsOf } from './groups.ts'
 import { type FileResult, lineOf } from './report.ts'
@@ -62,7 +62,7 @@ async function run(group: readonly string[]): Promise<void> {
   else await runShared(isReversed ? group.toReversed() : group, options, report)
 }
 
-const jobs = fixedJobs ?? availableParallelism()
+const jobs = fixedJobs ?? defaultJobs()
 const groups = groupsOf(files, jobs, (file) => readFileSync(join(cwd, file), 'utf8'))
 const tasks = groups.map((group) => () => run(group))
 // For a few files, filling the cache costs more than it saves.

@@ -86,10 +86,12 @@ async function runProcess(
   const marker = randomUUID()
   const child = spawn(process.execPath, args, {
     cwd,
-    // With this variable tap keeps a test's directory, which it would otherwise remove before teardowns have closed it.
     env: {
       ...env,
+      // Tests parse what their children print.
+      FORCE_COLOR: undefined,
       TAP_TIMEOUT: String(timeoutSeconds),
+      // tap would otherwise remove a test's directory before teardowns have closed it.
       TAP_SAVE_FIXTURE: '1',
       QUORATE_TEST_FILE: marker,
       QUORATE_TEST_PRELOAD: preload,

@@ -4,12 +4,12 @@ import { setTimeout } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { runFile } from '../test-runner/run-file.ts'
 
-function run(t: Test, body: string, timeoutSeconds = 60) {
+function run(t: Test, body: string, timeoutSeconds = 60, env = {}) {
   const cwd = t.testdir({ 'sample.mjs': `import t from 'tap'\n${body}` })
   const options = {
     cwd,
     timeoutSeconds,
-    env: { PATH: process.env['PATH'] },
+    env: { PATH: process.env['PATH'], ...env },
     signal: new AbortController().signal,
   }
   return runFile('sample.mjs', options)
@@ -60,4 +60,14 @@ t.test('a test that hangs is killed with its children', { skip: process.platform
   }
   for (let i = 0; i < 100 && isRunning(); i++) await setTimeout(20)
   t.notOk(isRunning())
+})
+
+t.test("a test does not inherit the user's FORCE_COLOR", async (t) => {
+  const result = await run(t, `t.equal(process.env.FORCE_COLOR, undefined)`, 60, { FORCE_COLOR: '1' })
+  t.match(result, { passed: 1, failed: 0 })
+})
+
+t.test('virtual time starts on the day that the caller sets', async (t) => {
+  const body = `// Virtual time.\nt.match(new Date().toISOString(), '2020-02-02T00:00')`
+  t.match(await run(t, body, 60, { QUORATE_TEST_DAY: '2020-02-02' }), { passed: 1, failed: 0 })
 })

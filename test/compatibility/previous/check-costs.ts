@@ -3,9 +3,9 @@
  * the table of costs on a release and on this checkout. The program `memory` compares what rows keep in memory.
  */
 import { cpSync, readFileSync, symlinkSync, unlinkSync } from 'node:fs'
-import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { defaultJobs } from '../../../tools/test-runner/default-jobs.ts'
 import { type ExpectedCost, failuresOf, regressionsOf } from '../../costs/compare.ts'
 import { type Run, tableSettings } from '../../costs/costs.ts'
 import { drawSettings } from '../../costs/draw-settings.ts'
@@ -29,7 +29,7 @@ const { values, positionals } = parseArgs({
 const release = values.release ?? lastRelease(head)
 const seed = integerOf('--seed', values.seed ?? 1, 0)
 const drawn = integerOf('--settings', values.settings ?? 16, 0)
-const jobs = integerOf('--jobs', values.jobs ?? availableParallelism(), 1)
+const jobs = integerOf('--jobs', values.jobs ?? defaultJobs(), 1)
 const names = [...programs, 'memory']
 for (const prefix of positionals)
   if (!names.some((name) => name.startsWith(prefix)))

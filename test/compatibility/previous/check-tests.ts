@@ -1,8 +1,8 @@
 /** `pnpm check:previous [--jobs N] [--list] [PATH...]`: runs the public tests and examples of the last release on this checkout. */
 import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { availableParallelism } from 'node:os'
 import { join, relative, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
+import { defaultJobs } from '../../../tools/test-runner/default-jobs.ts'
 import { runFile } from '../../../tools/test-runner/run-file.ts'
 import { extract, lastRelease, linkDependencies, replaceSources } from './checkout.ts'
 import { head, integerOf, refuse, scratch, stop } from './command.ts'
@@ -14,7 +14,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { jobs: { type: 'string' }, list: { type: 'boolean' } },
 })
-const jobs = integerOf('--jobs', values.jobs ?? availableParallelism(), 1)
+const jobs = integerOf('--jobs', values.jobs ?? defaultJobs(), 1)
 const paths = positionals.map((path) => relative(head, resolve(path)))
 const isBelow = (file: string, path: string): boolean => file === path || file.startsWith(path + sep)
 const isAsked = (file: string): boolean => paths.length === 0 || paths.some((path) => isBelow(file, path))
@@ -54,7 +54,7 @@ if (values.list === true) {
 
 function prepare(): void {
   for (const [file, text] of selection.publicTexts()) writeFileSync(file, text)
-  const reporter = `import '${import.meta.resolve('./reporter.ts')}';`
+  const reporter = `import ${JSON.stringify(import.meta.resolve('./reporter.ts'))};`
   for (const { file } of selected)
     writeFileSync(join(root, file), reporter + readFileSync(join(root, file), 'utf8'))
   replaceSources(root, head, selection)
@@ -62,9 +62,9 @@ function prepare(): void {
 }
 
 async function runAll(): Promise<void> {
-  const all: Difference[] = JSON.parse(
-    readFileSync(join(import.meta.dirname, 'expected-differences.json'), 'utf8'),
-  )
+  const read = (name: string): unknown => JSON.parse(readFileSync(join(import.meta.dirname, name), 'utf8'))
+  const all = read('expected-differences.json') as Difference[]
+  const days = read('fixed-days.json') as Record<string, string>
   const listed = all.filter(({ file }) => isAsked(file))
   const problems = listed
     .filter((difference) => !selected.some(({ file }) => file === difference.file))
@@ -76,7 +76,12 @@ async function runAll(): Promise<void> {
     for (const [index, { file }] of queue) {
       if (stop.signal.aborted) return
       const path = join(scratch, `report-${index}.json`)
-      const env = { ...process.env, NODE_COMPILE_CACHE: join(scratch, 'cache'), QUORATE_TEST_REPORT: path }
+      const env = {
+        ...process.env,
+        NODE_COMPILE_CACHE: join(scratch, 'cache'),
+        QUORATE_TEST_REPORT: path,
+        QUORATE_TEST_DAY: days[file],
+      }
       const result = await runFile(file, { cwd: root, timeoutSeconds: 600, env, signal: stop.signal })
       const report: Report | undefined = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined
       const found = problemsOf(

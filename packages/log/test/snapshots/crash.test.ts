@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises'
 import t from 'tap'
 import { openSnapshots } from '../../src/index.ts'
 
-const child = new URL('crash-child.ts', import.meta.url).pathname
+const child = `${import.meta.dirname}/crash-child.ts`
 
 /** Lets a process make snapshots from `first` on, kills it after `count`, and gives the last one it acknowledged. */
 async function killAfter(directory: string, first: number, count: number): Promise<number> {

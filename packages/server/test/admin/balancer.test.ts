@@ -2,6 +2,7 @@
 import { writeFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { freeAddress } from '@quorate/base/testing'
+import { wordsOf } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { run } from '../cli/quorate.ts'
 import { openCluster } from './cluster.ts'
@@ -16,7 +17,7 @@ async function openOrders(t: Test) {
   await cluster.execute.createTopics({
     topics: [{ name: 'orders', assignments: [{ partitionIndex: 0, brokerIds: [1] }] }],
   })
-  return { ...cluster, path, quorate: (line: string) => run([...line.split(' '), '--bootstrap', address]) }
+  return { ...cluster, path, quorate: (line: string) => run([...wordsOf(line), '--bootstrap', address]) }
 }
 
 t.test('a broker is drained without a balancer, by the commands that the messages name', async (t) => {

@@ -1,6 +1,7 @@
 // Virtual time.
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
+import { wordsOf } from '@quorate/testkit'
 import t from 'tap'
 import { openNode } from '../../src/node/open-node.ts'
 import { run } from '../cli/quorate.ts'
@@ -54,5 +55,5 @@ t.test('commands warn of accepted settings without effect, and still succeed', a
       /^warning: segment.jitter.ms .*\(topic a and 1 more\)\n$/,
     ],
   ] as const)
-    t.match(await run([...command.split(' '), '--bootstrap', address]), { code: 0, stderr: warning }, command)
+    t.match(await run([...wordsOf(command), '--bootstrap', address]), { code: 0, stderr: warning }, command)
 })

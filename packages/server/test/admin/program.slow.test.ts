@@ -2,6 +2,7 @@
 // Own process: it changes the environment.
 import { freePort } from '@quorate/base/testing'
 import { controller } from '@quorate/controller'
+import { wordsOf } from '@quorate/testkit'
 import t from 'tap'
 import { openStore } from '@quorate/store'
 import { commandOutputs } from '../../src/admin/outputs.ts'
@@ -84,7 +85,7 @@ items:
     ['quorum remove-voter', '2'],
   ]
   for (const [command, rest] of lines) {
-    const words = [...command.split(' '), ...rest.split(' ').filter((word) => word !== '')]
+    const words = [...command.split(' '), ...wordsOf(rest).filter((word) => word !== '')]
     const { code, stdout, stderr } = await run([...words, '--json', '--bootstrap', one])
     t.equal(code, 0, `${command}: ${stderr}`)
     const { success, error } = commandOutputs[command].safeParse(JSON.parse(stdout))
@@ -110,7 +111,7 @@ t.test('an error is one line, with a code that scripts can distinguish', async (
   })
   const address = `127.0.0.1:${await freePort()}`
   await using cluster = await openCluster({ path: `${path}/one`, id: 1, peers: { 1: address } })
-  const ask = (line: string) => run([...line.split(' '), '--bootstrap-server', address])
+  const ask = (line: string) => run([...wordsOf(line), '--bootstrap-server', address])
 
   const dryRun = await ask(`topics apply ${path}/topics.yaml --dry-run`)
   t.match(dryRun, { code: 2, stderr: '', stdout: /^create +a: partitions 2/ })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { backupStore, directoryBucket, event, openStore, projection, table } from '@quorate/store'
-import { until } from '@quorate/testkit'
+import { until, wordsOf } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
 import { commandOutputs } from '../../src/admin/outputs.ts'
@@ -221,7 +221,7 @@ t.test('the commands for Kafka recognize a store, and name the right command', a
   const [path, file, address] = [join(root, 'data'), join(root, 'backup'), await freeAddress()]
   const names = async (line: string, right: string) =>
     t.match(
-      await run(line.split(' ')),
+      await run(wordsOf(line)),
       { code: 1, stderr: new RegExp(`^error NOT_A_KAFKA_CLUSTER.*Use quorate ${right}`) },
       line,
     )

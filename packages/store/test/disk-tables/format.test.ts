@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
+import { fixtureClock } from '../support/fixture-clock.ts'
 import { catalogue, observed, rowsOf } from './catalogue.ts'
 
 for (const version of [1, 2, 3])
@@ -12,7 +13,7 @@ for (const version of [1, 2, 3])
     cpSync(new URL(`../fixtures/tables-${version}`, import.meta.url), path, { recursive: true })
     const { seen, options } = observed()
     const definition = catalogue({ storage: 'disk', covering: version === 3 ? ['size'] : [] })
-    await using store: Any = await openStore(definition, { path, ...options })
+    await using store: Any = await openStore(definition, { path, ...options, clock: fixtureClock() })
     await setImmediate()
     const rows = rowsOf(0, 120).toSpliced(7, 1)
     t.same([seen.folded, seen.codes, store.image.writes], [0, [], 3])

@@ -7,13 +7,14 @@ import { restoreStore } from '../../../src/index.ts'
 import { screenConsumerRequest } from '../../../src/features/consumers/node/consumer-gate.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { consumed, deposits, openConsuming, relay } from '../../support/consuming.ts'
+import { fixtureClock } from '../../support/fixture-clock.ts'
 import { centsOf } from '../../support/ledger.ts'
 import { captureWarnings } from '../../support/warnings.ts'
 
 t.test('a backup of version 2 has its deadlines, its pause, its failure and its catch-up', async (t) => {
   captureWarnings(t)
   const file = `${import.meta.dirname}/../../fixtures/system-rows-2/sample.backup`
-  await using store: Any = await restoreStore(consumed, file, { path: t.testdir() })
+  await using store: Any = await restoreStore(consumed, file, { path: t.testdir(), clock: fixtureClock() })
   t.match(await store.consumers.list(), [
     { name: 'expiry', state: 'free', position: 0, pending: 3, query: [{ types: ['Deposited'] }] },
     { name: 'mail', state: 'paused', parked: [2], failure: { offset: 2, code: 'E_MAIL' } },
@@ -76,9 +77,7 @@ t.test(
   async (t) => {
     const warnings = captureWarnings(t)
     const file = `${import.meta.dirname}/../../fixtures/system-rows-3/sample.backup`
-    await using store: Any = await restoreStore(consumed, file, {
-      path: t.testdir(),
-    })
+    await using store: Any = await restoreStore(consumed, file, { path: t.testdir(), clock: fixtureClock() })
     const problems = (await store.status()).problems.filter(
       ({ details }: Any) => details.consumer !== undefined,
     )
@@ -100,9 +99,7 @@ t.test(
   async (t) => {
     captureWarnings(t)
     const file = `${import.meta.dirname}/../../fixtures/system-rows-3/failing.backup`
-    await using store: Any = await restoreStore(consumed, file, {
-      path: t.testdir(),
-    })
+    await using store: Any = await restoreStore(consumed, file, { path: t.testdir(), clock: fixtureClock() })
     t.match((await store.consumers.list())[1], { name: 'mail', failure: { offset: 2 } })
     t.equal(await store.consumers.skip('mail', { position: 0 }), 1)
     await store.consume('leak', deposits, relay, { leaseMs: 2_000 })

@@ -1,18 +1,21 @@
+// Own process: it changes the environment.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { assertReleasable } from '../releasable.ts'
 import { run } from '../run.ts'
+import { isolateGit } from './isolate-git.ts'
+
+isolateGit()
 
 /** A repository with one package, of version 0.9.0, that is committed and tagged. */
 function repository(t: Test): string {
   const manifest = JSON.stringify({ name: 'one', version: '0.9.0' })
   const root = t.testdir({ packages: { one: { 'package.json': manifest } } })
-  const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.org']
   run('git', ['init', '--quiet'], root)
   run('git', ['add', '--all'], root)
-  run('git', [...identity, 'commit', '--quiet', '--message', 'Begin'], root)
-  run('git', [...identity, 'tag', '--annotate', 'v0.9.0', '--message', '0.9.0'], root)
+  run('git', ['commit', '--quiet', '--message', 'Begin'], root)
+  run('git', ['tag', '--annotate', 'v0.9.0', '--message', '0.9.0'], root)
   return root
 }
 
