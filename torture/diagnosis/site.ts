@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { freePort } from '@quorate/base/testing'
 import { type FaultProxy, Process, startProxy } from '@quorate/testkit'
 import { makeAuthority } from '@quorate/testkit/authority'
-import { compileLibrary } from '../log/sync-recorder.ts'
+import { compileLibrary, preloading } from '../log/sync-recorder.ts'
 import type { Operations, Task } from './node.ts'
 
 const ids = [1, 2, 3]
@@ -44,8 +44,7 @@ export async function openSite(directory: string) {
   const nodes = ids.map((id) => {
     const home = join(directory, `node-${id}`)
     const peers = Object.fromEntries(ids.map((to) => [to, addressOf(id, to)]))
-    // Syncs that go through a ring never pass the library.
-    const env = { LD_PRELOAD: library, QUORATE_HANG_FILE: hangFile(id), UV_USE_IO_URING: '0' }
+    const env = { ...preloading(library), QUORATE_HANG_FILE: hangFile(id) }
     const task = { id, path: join(home, 'store'), peers, files: filesOf(id) }
     return new Process<Operations, Task>(join(import.meta.dirname, 'node.ts'), home, { task, env })
   })

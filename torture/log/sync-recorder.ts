@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
@@ -50,14 +50,24 @@ export async function compileLibrary(source: string, directory: string): Promise
   return library
 }
 
+/** Environment of a process whose syncs pass through `library`. */
+export function preloading(library: string): Record<string, string> {
+  const { LD_PRELOAD, LD_LIBRARY_PATH } = process.env
+  return {
+    // The loader splits this list at spaces, but not its search path.
+    LD_PRELOAD: [basename(library), LD_PRELOAD].filter(Boolean).join(':'),
+    LD_LIBRARY_PATH: [dirname(library), LD_LIBRARY_PATH].filter(Boolean).join(':'),
+    // Syncs that go through a ring never pass the library.
+    UV_USE_IO_URING: '0',
+  }
+}
+
 /** Environment of a process that is recorded. */
 export function recorded(library: string, { under, journal, graves }: Recording): Record<string, string> {
   return {
-    LD_PRELOAD: library,
+    ...preloading(library),
     QUORATE_RECORD_UNDER: under,
     QUORATE_RECORD_JOURNAL: journal,
     QUORATE_RECORD_GRAVES: graves,
-    // Syncs that go through a ring never pass the library.
-    UV_USE_IO_URING: '0',
   }
 }
