@@ -36,7 +36,7 @@ export function lastBeginning(events: readonly JournalEvent[], log: number): Off
 }
 
 function parseEvent(line: string): JournalEvent {
-  const [type, first = '', second = ''] = line.split(' ')
+  const [type, first = '', second = ''] = line.split('\t')
   switch (type) {
     case 'create':
     case 'directory':

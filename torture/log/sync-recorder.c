@@ -4,12 +4,12 @@
  * there. What is removed is kept under another name, so that a removal that was not durable can be taken back.
  *
  * QUORATE_RECORD_UNDER    folder to watch, an absolute path
- * QUORATE_RECORD_JOURNAL  file to append to, one event a line:
+ * QUORATE_RECORD_JOURNAL  file to append to, one event a line, with tabs between its fields:
  *     create INODE PATH | rename FROM TO | unlink PATH | directory INODE PATH | remove PATH
  *     written INODE BYTES | sync INODE BYTES | syncdir INODE | truncate INODE BYTES | overwrite INODE
  * QUORATE_RECORD_GRAVES   folder that keeps what was removed, named by its inode, on the same file system
  *
- * Paths have no blanks: the campaigns choose them so. What is written is not recorded, and need not be: LevelDB only
+ * Paths may have spaces, but no tabs. What is written is not recorded, and need not be: LevelDB only
  * appends, through stdio, so the size of a file after a flush says what was written and at a sync what was durable.
  */
 #define _GNU_SOURCE
@@ -80,8 +80,8 @@ static ino_t inode_of(int fd, struct stat *file) {
 /* Notes what opening `path` did: `before` is how it was, if it was there. */
 static void note_open(const char *path, int existed, const struct stat *before, int truncates) {
   struct stat file;
-  if (!existed && stat(path, &file) == 0) note("create %lu %s\n", (unsigned long)file.st_ino, path);
-  else if (existed && truncates && before->st_size > 0) note("truncate %lu 0\n", (unsigned long)before->st_ino);
+  if (!existed && stat(path, &file) == 0) note("create\t%lu\t%s\n", (unsigned long)file.st_ino, path);
+  else if (existed && truncates && before->st_size > 0) note("truncate\t%lu\t0\n", (unsigned long)before->st_ino);
 }
 
 static int recorded_open(const char *path, int flags, mode_t mode) {
@@ -138,7 +138,7 @@ int rename(const char *from, const char *to) {
   pthread_mutex_lock(&order);
   keep(to);
   int result = REAL(rename, from, to);
-  if (result == 0) note("rename %s %s\n", from, to);
+  if (result == 0) note("rename\t%s\t%s\n", from, to);
   pthread_mutex_unlock(&order);
   return result;
 }
@@ -148,7 +148,7 @@ int unlink(const char *path) {
   pthread_mutex_lock(&order);
   keep(path);
   int result = REAL(unlink, path);
-  if (result == 0) note("unlink %s\n", path);
+  if (result == 0) note("unlink\t%s\n", path);
   pthread_mutex_unlock(&order);
   return result;
 }
@@ -168,7 +168,7 @@ int unlinkat(int directory, const char *name, int flags) {
   pthread_mutex_lock(&order);
   if (!(flags & AT_REMOVEDIR)) keep(path);
   int result = syscall(SYS_unlinkat, directory, name, flags);
-  if (result == 0) note("%s %s\n", flags & AT_REMOVEDIR ? "remove" : "unlink", path);
+  if (result == 0) note("%s\t%s\n", flags & AT_REMOVEDIR ? "remove" : "unlink", path);
   pthread_mutex_unlock(&order);
   return result;
 }
@@ -178,7 +178,7 @@ int mkdir(const char *path, mode_t mode) {
   pthread_mutex_lock(&order);
   int result = REAL(mkdir, path, mode);
   struct stat made;
-  if (result == 0 && stat(path, &made) == 0) note("directory %lu %s\n", (unsigned long)made.st_ino, path);
+  if (result == 0 && stat(path, &made) == 0) note("directory\t%lu\t%s\n", (unsigned long)made.st_ino, path);
   pthread_mutex_unlock(&order);
   return result;
 }
@@ -187,7 +187,7 @@ int rmdir(const char *path) {
   if (!watched(path)) return REAL(rmdir, path);
   pthread_mutex_lock(&order);
   int result = REAL(rmdir, path);
-  if (result == 0) note("remove %s\n", path);
+  if (result == 0) note("remove\t%s\n", path);
   pthread_mutex_unlock(&order);
   return result;
 }
@@ -198,8 +198,8 @@ static int recorded_sync(int fd, int (*real)(int)) {
   ino_t inode = inode_of(fd, &file);
   int result = real(fd);
   if (inode == 0 || result != 0) return result;
-  if (S_ISDIR(file.st_mode)) note("syncdir %lu\n", (unsigned long)inode);
-  else note("sync %lu %lld\n", (unsigned long)inode, (long long)file.st_size);
+  if (S_ISDIR(file.st_mode)) note("syncdir\t%lu\n", (unsigned long)inode);
+  else note("sync\t%lu\t%lld\n", (unsigned long)inode, (long long)file.st_size);
   return result;
 }
 
@@ -212,7 +212,7 @@ int fflush_unlocked(FILE *file) {
   struct stat flushed;
   if (journal < 0 || file == NULL || result != 0) return result;
   ino_t inode = inode_of(fileno(file), &flushed);
-  if (inode != 0) note("written %lu %lld\n", (unsigned long)inode, (long long)flushed.st_size);
+  if (inode != 0) note("written\t%lu\t%lld\n", (unsigned long)inode, (long long)flushed.st_size);
   return result;
 }
 
@@ -220,7 +220,7 @@ static int recorded_truncate(int fd, off_t bytes) {
   struct stat file;
   ino_t inode = inode_of(fd, &file);
   int result = syscall(SYS_ftruncate, fd, bytes);
-  if (inode != 0 && result == 0) note("truncate %lu %lld\n", (unsigned long)inode, (long long)bytes);
+  if (inode != 0 && result == 0) note("truncate\t%lu\t%lld\n", (unsigned long)inode, (long long)bytes);
   return result;
 }
 
@@ -232,7 +232,7 @@ int ftruncate64(int fd, off64_t bytes) { return recorded_truncate(fd, bytes); }
 static ssize_t recorded_pwrite(int fd, const void *bytes, size_t count, off_t position) {
   struct stat file;
   ino_t inode = inode_of(fd, &file);
-  if (inode != 0 && position < file.st_size) note("overwrite %lu\n", (unsigned long)inode);
+  if (inode != 0 && position < file.st_size) note("overwrite\t%lu\n", (unsigned long)inode);
   return syscall(SYS_pwrite64, fd, bytes, count, position);
 }
 

@@ -76,9 +76,9 @@ function run(request: RunRequest): Promise<WriterReply> {
     while (workload.steps < request.maxSteps && !stop.signal.aborted) {
       const step = workload.next()
       const number = workload.steps
-      const done = perform(logs[log]!, step, (offset) => writeSync(journal, `begins ${offset} ${log}\n`))
+      const done = perform(logs[log]!, step, (offset) => writeSync(journal, `begins\t${offset}\t${log}\n`))
       if (!acknowledgesEarly) await done
-      writeSync(journal, `acknowledged ${number} ${log}\n`)
+      writeSync(journal, `acknowledged\t${number}\t${log}\n`)
       acknowledged += 1
       if (acknowledged === request.answerAfter) resolve({ acknowledged })
       await done

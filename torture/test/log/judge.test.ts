@@ -126,7 +126,7 @@ t.test('each log of a set is judged by what was asked of it, and one of them is 
 })
 
 t.test('what a log acknowledged is no promise of another', async (t) => {
-  const journal = parseJournal('acknowledged 2 1\nbegins 7 1\nacknowledged 1 0\n')
+  const journal = parseJournal('acknowledged\t2\t1\nbegins\t7\t1\nacknowledged\t1\t0\n')
   const tasks = [1, 2].map((seed) => ({ seed, start: emptyState }))
   t.match(historiesOf(tasks, journal, 0), [
     { acknowledged: 1, begins: 0 },

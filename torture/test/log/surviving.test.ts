@@ -18,7 +18,7 @@ const none: Random = {
 
 /** What is left after all of `lines`, when nothing survives that need not. */
 function left(lines: readonly string[], fileSystem: FileSystem): Record<string, SurvivingFile> {
-  const events = parseJournal(lines.map((line) => `${line}\n`).join(''))
+  const events = parseJournal(lines.map((line) => `${line.replaceAll(' ', '\t')}\n`).join(''))
   const sizes = new Map([
     [2, 100],
     [3, 70],
