@@ -53,7 +53,6 @@ async function begin(kafka: Kafka, signal: AbortSignal, next: StoredEvent): Prom
     transactionalId: id,
     idempotent: true,
     maxInFlightRequests: 1,
-    metadataMaxAge: 5_000,
     // Only a partitioner sees the producer's metadata, from which the relay learns of added partitions.
     createPartitioner: () => (given) => {
       partitionMetadata = given.partitionMetadata

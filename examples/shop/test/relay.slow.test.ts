@@ -10,6 +10,8 @@ import { relay } from '../src/relay.ts'
 import { shop } from '../src/shop.ts'
 
 const topic = 'shop-events'
+/** The default of kafkajs. */
+const metadataMaxAgeMs = 300_000
 const products = Array.from({ length: 24 }, (_, index) => `product-${index}`)
 
 interface Relayed {
@@ -18,11 +20,11 @@ interface Relayed {
   readonly partition: number
 }
 
-/** A shop whose relay writes to three brokers. */
-async function start(t: Test, partitions: number) {
+/** A shop with its relay. */
+async function start(t: Test, partitions: number, brokers = 1) {
   const opened = new AsyncDisposableStack()
   t.teardown(() => opened.disposeAsync())
-  const kafka = opened.use(await startKafka({ brokers: 3, topics: [{ name: topic, partitions }] }))
+  const kafka = opened.use(await startKafka({ brokers, topics: [{ name: topic, partitions }] }))
   const store = opened.use(
     await openStore(shop, { path: t.testdir(), history: 'permanent', logger: silentLogger }),
   )
@@ -70,7 +72,7 @@ function misplaced(relayed: readonly Relayed[], length: number): Relayed[] {
 }
 
 t.test('Kafka has each event once, in the partition of its key, although leaders change', async (t) => {
-  const { kafka, offsets, restock, read } = await start(t, 6)
+  const { kafka, offsets, restock, read } = await start(t, 6, 3)
   await restock()
   for (const partition of [0, 1, 2]) {
     // The former leader refuses its records after the new one has acknowledged those of other partitions.
@@ -98,7 +100,7 @@ t.test('a running relay uses added partitions', async (t) => {
   await restock()
   await kafka.store.execute.createPartitions({ topics: [{ name: topic, count: 6 }] })
   await restock()
-  await delay(5_000)
+  await delay(metadataMaxAgeMs)
   await restock()
   await restock()
 
@@ -115,7 +117,7 @@ t.test("no event is lost when the producer's metadata has fewer partitions than 
   await restock()
   await kafka.store.execute.deleteTopics({ topics: [{ name: topic }] })
   await kafka.store.execute.createTopics({ topics: [{ name: topic, numPartitions: 2 }] })
-  await delay(5_000)
+  await delay(metadataMaxAgeMs)
   await restock()
 
   t.same(
