@@ -35,7 +35,7 @@ export interface ControllerSettings {
   readonly balanceIntervalMs?: number
   /** Milliseconds between two checks for partitions that need an unclean election. @default 300_000 */
   readonly uncleanElectionIntervalMs?: number
-  /** The number of partitions that one transaction changes before other commands run. @default 500 */
+  /** The number of partitions that one transaction changes before other commands run. A new `min.insync.replicas` changes 20 times as many. @default 500 */
   readonly partitionsInTurn?: number
   /**
    * The secret that authenticates delegation tokens; the same on all controllers and brokers. @default none, which disables

@@ -8,8 +8,8 @@ import { emptyOf } from '../../src/state/emptiness.ts'
 import { TestCluster } from './cluster.ts'
 
 const name = 'min.insync.replicas'
-const partitionsInTurn = 4
-const topics = { mixed: 'ab'.repeat(9), led: 'a'.repeat(9), small: 'aa', offline: 'b'.repeat(9) }
+const partitionsInTurn = 1
+const topics = { mixed: 'ab'.repeat(45), led: 'a'.repeat(45), small: 'aa', offline: 'b'.repeat(45) }
 const setting = (value: string, ...names: string[]) => ({
   resources: names.map((resourceName) => ({
     resourceType: resourceName === '' ? 4 : 2,
@@ -20,7 +20,9 @@ const setting = (value: string, ...names: string[]) => ({
 
 /** Only broker 1 runs. It leads the partitions `a` alone, below their minimum, and the partitions `b` have no leader. */
 function outage() {
-  const cluster = new TestCluster({ brokers: [1, 2, 3], partitionsInTurn })
+  const asked: string[] = []
+  const alterConfigPolicy = ({ resourceName }: { resourceName: string }) => void asked.push(resourceName)
+  const cluster = new TestCluster({ brokers: [1, 2, 3], partitionsInTurn, settings: { alterConfigPolicy } })
   cluster.run('incrementalAlterConfigs', setting('2', ''))
   for (const [topic, kinds] of Object.entries(topics))
     cluster.create(
@@ -28,11 +30,13 @@ function outage() {
       Array.from(kinds, (kind) => (kind === 'a' ? [1, 2] : [2, 3])),
     )
   for (const id of [2, 3]) cluster.beat(id, { wantFence: true })
+  asked.length = 0
   const all = () => [...cluster.image.partitions]
   const minimumOf = (topicId: string) =>
     configByTopic(cluster.image, name)(cluster.image.topics.get(topicId)!.name)
   return {
     cluster,
+    asked,
     leaderless: () => all().filter(({ leader }) => leader === -1),
     minima: () => [...new Set(all().map(({ topicId }) => minimumOf(topicId)))],
     /** Their leaders can commit what their eligible replicas lack. */
@@ -49,11 +53,11 @@ for (const operation of ['incrementalAlterConfigs', 'legacyAlterConfigs'])
     t.test(
       `${operation} of ${names.length} resources takes bounded steps, and each survives a failover`,
       async (t) => {
-        const { cluster, leaderless, minima, untrue } = outage()
+        const { cluster, asked, leaderless, minima, untrue } = outage()
         const waiting = leaderless()
         t.same(
           [waiting.length, waiting[0]!.eligibleLeaderReplicas, waiting[0]!.lastKnownElr],
-          [18, [2, 3], [3]],
+          [90, [2, 3], [3]],
         )
         const sizes: number[] = []
         cluster.onBatch = (_, before) =>
@@ -71,7 +75,8 @@ for (const operation of ['incrementalAlterConfigs', 'legacyAlterConfigs'])
           turn.answer,
           resources.map(({ configs: _, ...resource }) => resource),
         )
-        t.same([minima(), Math.max(...sizes), cluster.image.turns.size], [['1'], partitionsInTurn, 0])
+        t.same([minima(), Math.max(...sizes), cluster.image.turns.size], [['1'], 20 * partitionsInTurn, 0])
+        t.same(asked, names, 'the policy sees each resource once')
         cluster.beat(2)
         t.same([untrue(), leaderless()], [[], []])
       },

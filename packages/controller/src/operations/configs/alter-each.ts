@@ -15,6 +15,12 @@ import { definitionsOf, type Resource, resourceFault } from './check-configs.ts'
 /** Configs that one request may name: Kafka's limit of records per batch. */
 const mostConfigs = 10_000
 
+/**
+ * How many times `partitionsInTurn` a step clears. Clearing is cheaper than an election, and each step waits for a commit. By
+ * default a step then has as many partitions as the largest request for new topics.
+ */
+const clearedPerChange = 20
+
 interface Altered extends Resource {
   readonly configs: readonly { readonly name: string }[]
 }
@@ -42,15 +48,17 @@ export function alterEach<R extends Altered>(
     })
   const keyOf = ({ resourceType, resourceName }: Resource): string => `${resourceType} ${resourceName}`
   const twice = repeated(resources.map(keyOf))
-  const budget = { left: at.isNested ? Infinity : settings.partitionsInTurn }
-  const alter = (resource: R): Again | Failure | undefined => {
+  const budget = { left: at.isNested ? Infinity : clearedPerChange * settings.partitionsInTurn }
+  const alter = (resource: R, isResumed: boolean): Again | Failure | undefined => {
     if (!definitionsOf.has(resource.resourceType)) return resourceFault(resource)
     if (twice.has(keyOf(resource))) return failure('INVALID_REQUEST', 'the resource is named more than once')
     if (repeated(resource.configs.map(({ name }) => name)).size > 0)
       return failure('INVALID_REQUEST', 'a config is named more than once')
     const changes = changesOf(resource)
     if ('error' in changes) return changes
-    const wrong = changesFault(tx, resource, changes) ?? policyFault(settings, resource, changes)
+    const wrong =
+      changesFault(tx, resource, changes) ??
+      (isResumed ? undefined : policyFault(settings, resource, changes))
     if (wrong !== undefined || validateOnly) return wrong
     if (!prepareChanges(tx, resource, changes, budget)) return again
     writeChanges(tx, resource, changes)
@@ -61,10 +69,12 @@ export function alterEach<R extends Altered>(
   const done = earlier.flat()
   const results: Result[] = []
   for (const resource of [...distinct.values()].slice(done.length)) {
-    const outcome = alter(resource)
+    // A step ends only inside a resource that the policy has accepted.
+    const isResumed = earlier.length > 0 && results.length === 0
+    const outcome = alter(resource, isResumed)
     // Only the store receives this, so it is not part of the command's type.
     if (outcome instanceof Again)
-      return (results.length === 0 ? again : endTurn(tx, at, earlier.length, results)) as never
+      return (isResumed ? again : endTurn(tx, at, earlier.length, results)) as never
     results.push(resultOf(resource, outcome))
   }
   forgetTurns(tx, at, earlier.length)
