@@ -45,6 +45,8 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
   /** The controller elects a replica that has come back online only when it is assigned once more. */
   #returned: readonly Assignment[] = []
   readonly #reports = new Serial()
+  /** Replicas that the image may still show in an offline directory from which this process has moved them. */
+  readonly #unseen = new Set<string>()
 
   constructor(options: DirectoryAssignmentsOptions) {
     this.#options = options
@@ -100,22 +102,35 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
     const { brokerId, store, untilInImage } = this.#options
     for (let from = 0; from < assignments.length; from += maxReplicasInRequest) {
       const some = assignments.slice(from, from + maxReplicasInRequest)
+      if (untilInImage) for (const one of some) this.#willAssign(one)
       await store.execute.assignReplicasToDirectories({
         brokerId,
         brokerEpoch,
         directories: byDirectory(some),
       })
-      if (untilInImage && some.some((one) => isOffline(one.directory) && !this.#isInImage(one)))
-        await untilInImage()
+      const lagging = untilInImage ? some.filter((one) => !this.#isInImage(one)) : []
+      if (lagging.some(({ directory }) => isOffline(directory))) {
+        await untilInImage!()
+        this.#unseen.clear()
+      }
       for (const { onReported } of some) onReported?.()
     }
   }
 
-  /** A directory that the image had before proves nothing, because the image may lack a return to service in between. */
+  #willAssign({ partition, directory }: Assignment): void {
+    const before = directoryOf(partition, this.#options.brokerId)
+    if (isOffline(before) && before !== directory)
+      this.#unseen.add(partitionKey(partition.topicId, partition.partitionId))
+  }
+
+  /** Only this process assigns its replicas, so a directory that the image had before is current unless this process has changed it. */
   #isInImage({ partition, directory }: Assignment): boolean {
     const { brokerId, partitions } = this.#options
-    const now = partitions.get(partition.topicId, partition.partitionId) ?? partition
-    return directoryOf(partition, brokerId) !== directory && directoryOf(now, brokerId) === directory
+    const { topicId, partitionId } = partition
+    if (directoryOf(partitions.get(topicId, partitionId) ?? partition, brokerId) !== directory) return false
+    const key = partitionKey(topicId, partitionId)
+    if (directoryOf(partition, brokerId) !== directory) this.#unseen.delete(key)
+    return !this.#unseen.has(key)
   }
 }
 

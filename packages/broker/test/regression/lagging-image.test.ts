@@ -99,5 +99,12 @@ t.test(
     await cluster.create('orders', [1])
     await clock.settle(broker.suspend(cluster.partition('orders')))
     t.equal(barriers().length, 1)
+
+    // A channel's barrier may wait for the publishers, which may wait for the suspension.
+    await clock.settle(broker.close())
+    const restarted = await ready({ isCaughtUp: () => true, publishers: [] })
+    barriers()
+    await clock.settle(restarted.suspend(cluster.partition('orders')))
+    t.equal(barriers().length, 0)
   },
 )
