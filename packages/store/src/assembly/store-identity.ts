@@ -24,9 +24,9 @@ interface IdentifiedNode {
   replicated(): { readonly state: State }
 }
 
-/** A leader of release 0.11 lacks the command. With authorization, it knows no permission that would allow it. */
+/** A leader of release 0.11 lacks the command, and an application's authorization may deny it. */
 const ofEarlierLeader: ReadonlySet<string | undefined> = new Set([
-  'STORE_COMMAND_UNKNOWN',
+  'STORE_UPGRADE_PENDING',
   'STORE_NOT_AUTHORIZED',
 ])
 
