@@ -1,5 +1,5 @@
 import { type Clock, limitRepeats, type Logger, raceSignal, silentLogger, sleep } from '@quorate/base'
-import { Refusal, StoreError } from '@quorate/store'
+import { Refusal } from '@quorate/store'
 import type { Cluster } from './cluster.ts'
 import { Config } from './config/config.ts'
 import type { ConfigSchemas } from './config/schemas.ts'
@@ -138,7 +138,8 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
   async sync({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     this.#stop.signal.throwIfAborted()
     const { store } = this.#options
-    await (store.barrier?.(signal && { signal }) ?? raceSignal(this.#syncByCommand(), signal))
+    // The result of any command arrives after the state that it read.
+    await (store.barrier?.(signal && { signal }) ?? raceSignal(store.attempt.leaderTime({}), signal))
   }
 
   async describe(info: Info): Promise<void> {
@@ -158,21 +159,6 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
-  }
-
-  /** For a store without `barrier`. A command waits for the state that it read, but only until its deadline. */
-  async #syncByCommand(): Promise<void> {
-    // An empty update writes nothing, and returns the leader's offset.
-    const leaderOffset = await this.config.update([])
-    for await (const { offset } of this.#options.store.changes({ readLog: false })) {
-      if (offset >= leaderOffset) return
-      break
-    }
-    this.#stop.signal.throwIfAborted()
-    throw new StoreError(
-      'STORE_NO_LEADER',
-      'sync: this node has not caught up with the leader within commandTimeoutMs',
-    )
   }
 
   async #checkDueTime(task: string, dueAt: number): Promise<void> {

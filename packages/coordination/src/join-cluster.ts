@@ -94,7 +94,8 @@ export async function joinCluster<Info = unknown, const Schemas extends ConfigSc
 async function openRecords(
   where: StoreOptions | InStoreOptions,
 ): Promise<{ readonly store: CoordinationStore; readonly release: () => Promise<void> }> {
-  if ('store' in where) return { store: where.store, release: async () => undefined }
-  const store = await openStore(coordination, where)
+  const { store: given, ...options } = where as StoreOptions & Partial<Pick<InStoreOptions, 'store'>>
+  if (given !== undefined) return { store: given, release: async () => undefined }
+  const store = await openStore(coordination, options)
   return { store, release: () => store.close() }
 }

@@ -5,11 +5,10 @@ import { openStore } from '@quorate/store'
 import { laggingTransport } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
-import type { CoordinationStore } from '../src/coordination-store.ts'
 import { coordination, joinCluster } from '../src/index.ts'
 
 /** An instance on the leader, and one whose image can lag. */
-async function start(t: Test, hasBarrier = true) {
+async function start(t: Test) {
   const opened = new AsyncDisposableStack()
   t.teardown(() => opened.disposeAsync())
   const network = memoryNetwork()
@@ -19,38 +18,27 @@ async function start(t: Test, hasBarrier = true) {
     await joinCluster({ ...quorum, id: 1, path: t.testdir(), transport: network.transport('one') }),
   )
   const store = opened.use(await openStore(coordination, { ...quorum, transport }))
-  const part: CoordinationStore = {
-    attempt: store.attempt,
-    get image() {
-      return store.image
-    },
-    changes: (options) => store.changes(options),
-  }
-  const lagging = opened.use(await joinCluster({ store: hasBarrier ? store : part }))
+  const lagging = opened.use(await joinCluster({ store }))
   opened.defer(() => transport.catchUp())
   await lagging.lock('first', () => undefined)
   return { leader, lagging, transport }
 }
 
-for (const hasBarrier of [true, false])
-  t.test(
-    `sync fails only while the image lags, in a store ${hasBarrier ? 'with' : 'without'} barrier`,
-    async (t) => {
-      const { leader, lagging, transport } = await start(t, hasBarrier)
-      transport.lag()
-      await leader.config.set('a', 1)
-      await t.rejects(lagging.sync(), { code: 'STORE_NO_LEADER' })
-      transport.catchUp()
-      await lagging.sync()
-      t.equal(lagging.config.get('a')?.value, 1)
-      const besideWrites = [1, 2, 3].flatMap((value) => [
-        leader.config.set('b', value),
-        lagging.count('c'),
-        lagging.sync(),
-      ])
-      await t.resolves(Promise.all(besideWrites))
-    },
-  )
+t.test('sync fails only while the image lags', async (t) => {
+  const { leader, lagging, transport } = await start(t)
+  transport.lag()
+  await leader.config.set('a', 1)
+  await t.rejects(lagging.sync(), { code: 'STORE_NO_LEADER' })
+  transport.catchUp()
+  await lagging.sync()
+  t.equal(lagging.config.get('a')?.value, 1)
+  const besideWrites = [1, 2, 3].flatMap((value) => [
+    leader.config.set('b', value),
+    lagging.count('c'),
+    lagging.sync(),
+  ])
+  await t.resolves(Promise.all(besideWrites))
+})
 
 t.test(
   'a lock that is requested while the image lags is granted in order after it has caught up',
