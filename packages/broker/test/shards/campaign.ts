@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { registerHooks } from 'node:module'
 import { parseArgs } from 'node:util'
-import { duties } from './duties.ts'
+import { duties, urlOf } from './duties.ts'
 
 const { values } = parseArgs({
   options: {
@@ -23,11 +23,12 @@ if (values.duties) {
   }
 } else {
   if (without !== undefined) {
+    if (!(without in duties)) throw new Error(`--without must be one of: ${Object.keys(duties).join('; ')}`)
     const [file, find, replace] = duties[without]!
     registerHooks({
       load(url, context, next) {
         const loaded = next(url, context)
-        if (!url.endsWith(file)) return loaded
+        if (url !== urlOf(file).href) return loaded
         return {
           ...loaded,
           source: Buffer.from(loaded.source as Uint8Array)
@@ -37,7 +38,7 @@ if (values.duties) {
       },
     })
   }
-  const { simulate } = await import('./simulation.ts')
+  const { simulate } = await import('./simulation/simulate.ts')
   let requests = 0
   for (let next = Number(seed); next < Number(seed) + Number(seeds); next++)
     requests += await simulate(next).catch((error: unknown) => {

@@ -8,13 +8,19 @@ import {
 } from '../../src/index.ts'
 import { type ClusterOptions, TestCluster } from '../support/cluster.ts'
 
+export const sessionTimeoutMs = 2_000
+
 /** A counter is a text with one character for each increment, so that a lost or repeated one shows. */
 interface Disk {
   label?: DiskLabel
   readonly counters: Map<number, string>
 }
 
-/** Replicated counters on `openShardServer`. An increment is not idempotent, and a copy replaces the whole counter. */
+/**
+ * Replicated counters on `openShardServer`. An increment is not idempotent, and a copy replaces the whole counter.
+ *
+ * Servers and disks are numbered by machine. A server has its machine's number as its id, unless `start` gets another `id`.
+ */
 export class Counters {
   readonly cluster: TestCluster
   readonly servers = new Map<number, ShardServer>()
@@ -25,6 +31,8 @@ export class Counters {
   transit: (from: number, to: number, kind: string) => unknown = () => sleep(this.cluster.clock, 1)
   /** Awaited in each call of a publisher, before its deletions. */
   publishing: (id: number) => unknown = () => undefined
+  /** Awaited in the write of an empty disk's label. */
+  labelling: () => unknown = () => undefined
 
   constructor(cluster: TestCluster) {
     this.cluster = cluster
@@ -39,7 +47,7 @@ export class Counters {
     const cluster = await TestCluster.open({
       controllers: 1,
       brokers: 0,
-      sessionTimeoutMs: 2_000,
+      sessionTimeoutMs,
       ...options,
     })
     const counters = new Counters(cluster)
@@ -70,6 +78,12 @@ export class Counters {
     )
   }
 
+  /** The machine whose process has registered the server `id` last. */
+  machineOf(id: number): number | undefined {
+    const [endPoint] = this.cluster.image.brokers.get(id)?.endPoints ?? []
+    return endPoint && Number(endPoint.host.replace('broker-', ''))
+  }
+
   async start(id: number, more: Partial<ShardServerOptions> = {}) {
     const disk: Disk = this.disks.get(id) ?? { counters: new Map() }
     this.disks.set(id, disk)
@@ -80,7 +94,13 @@ export class Counters {
           ...options,
           logger: silentLogger,
           maxLagMs: 600,
-          label: { read: () => disk.label, write: (label) => (disk.label = label) },
+          label: {
+            read: () => disk.label,
+            write: (label) => {
+              disk.label = label
+              return this.labelling()
+            },
+          },
           publishers: [
             {
               name: 'counters',
@@ -143,12 +163,15 @@ export class Counters {
   /** A request that has left arrives, however late, at whichever process then has the follower's id. */
   async #send(
     from: number,
-    { brokerId: to, token, signal }: ShardFollower,
+    { brokerId, token, signal }: ShardFollower,
     kind: string,
     change: (own: string) => string,
   ) {
+    if (this.cluster.frozen.has(from)) await this.cluster.frozen.get(from)
     signal.throwIfAborted()
-    await this.transit(from, to, kind)
+    await this.transit(from, brokerId, kind)
+    const to = this.machineOf(brokerId) ?? brokerId
+    await this.cluster.frozen.get(to)
     const server = this.servers.get(to)
     if (server === undefined || this.isolated.has(from) || this.isolated.has(to))
       throw new Error('unreachable')
@@ -156,5 +179,6 @@ export class Counters {
       this.disks.get(to)!.counters.set(partitionId, change(this.valueOn(to, partitionId))),
     )
     await this.transit(to, from, 'response')
+    await this.cluster.frozen.get(from)
   }
 }

@@ -1,5 +1,10 @@
 type Edit = readonly [file: string, find: string, replace: string]
 
+/** @param file - relative to this package */
+export function urlOf(file: string): URL {
+  return new URL(`../../${file}`, import.meta.url)
+}
+
 const leader = 'src/shards/shard-leader.ts'
 const follower = 'src/shards/local-shards.ts'
 const label = 'src/shards/disk-label.ts'
@@ -19,6 +24,21 @@ export const duties: Record<string, Edit> = {
   'wait for a pending deletion': [follower, ' || this.#unopened.has(shard)', ''],
   'give an empty disk a new id': [label, 'randomId(random)', 'String(brokerId)'],
   "refuse another server's disk": [label, 'label.brokerId !== brokerId', 'false'],
+  'wait for the registration in the image': [
+    'src/lifecycle/lifecycle-driver.ts',
+    '!hasRegistration(store.image, registration, brokerEpoch)',
+    'false',
+  ],
+  'lead nothing when displaced': [
+    'src/lifecycle/displacement.ts',
+    'registered.incarnationId !== this.#incarnationId',
+    'false',
+  ],
+  'keep the eligible leaders without a leader': [
+    '../controller/src/operations/configs/forget-eligible.ts',
+    '(topic ? offline.of(topic.topicId) : offline.total) === 0',
+    'true',
+  ],
   'copy atomically': [application, "'probe', (own) => own", "'probe', () => ''"],
   'make a follower equal': [
     application,

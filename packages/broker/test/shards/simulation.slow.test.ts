@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { duties } from './duties.ts'
-import { simulate } from './simulation.ts'
+import { duties, urlOf } from './duties.ts'
+import { simulate } from './simulation/simulate.ts'
 
 t.test('counters lose no write, return nothing stale, and end equal', async (t) => {
   for (let seed = 1; seed <= 6; seed++) t.ok((await simulate(seed)) > 0, `seed ${seed}`)
@@ -9,5 +9,5 @@ t.test('counters lose no write, return nothing stale, and end equal', async (t) 
 
 t.test('the edit of each duty fits the source', async (t) => {
   for (const [duty, [file, find]] of Object.entries(duties))
-    t.equal(readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8').split(find).length, 2, duty)
+    t.equal(readFileSync(urlOf(file), 'utf8').split(find).length, 2, duty)
 })

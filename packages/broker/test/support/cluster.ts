@@ -17,6 +17,9 @@ const limits = {
   maxStateBytes: 65_536,
 }
 
+/** Of every store. */
+export const commandTimeoutMs = 4_000
+
 /** A process with a node of the store, and perhaps a broker on it. */
 export interface Process {
   readonly host: string
@@ -58,6 +61,8 @@ export class TestCluster {
   readonly random: SeededRandom
   readonly network: MemoryNetwork
   readonly processes = new Map<number, Process>()
+  /** The frozen processes. Each promise resolves when its process wakes. */
+  readonly frozen = new Map<number, Promise<void>>()
   readonly #peers: Readonly<Record<number, string>>
   readonly #definition: Controller
   readonly #sessionTimeoutMs: number
@@ -154,6 +159,22 @@ export class TestCluster {
     this.network.partition(inside, outside)
   }
 
+  /** A broker's process gets no message, and none of its timers fires, until what is returned is called. */
+  freeze(id: number): () => void {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.frozen.set(id, promise)
+    this.cutOff(id)
+    return () => {
+      const { host } = this.process(id)
+      for (const other of this.processes.values()) {
+        this.network.unblock(host, other.host)
+        this.network.unblock(other.host, host)
+      }
+      this.frozen.delete(id)
+      resolve()
+    }
+  }
+
   /** The disk of a process finishes no write, until what is returned is called. */
   stallDisk(id: number): () => void {
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -193,9 +214,26 @@ export class TestCluster {
     return this.#orderings.get(this.active!)!
   }
 
+  /** The clock of a process, whose timers wait while it is frozen. */
+  #clockOf(id: number): Clock {
+    const { clock, frozen } = this
+    const setTimer: Clock['setTimer'] = (delayMs, callback) => {
+      let isCancelled = false
+      const fire = (): void => void (isCancelled || callback())
+      const cancel = clock.setTimer(delayMs, () =>
+        frozen.has(id) ? void frozen.get(id)!.then(fire) : fire(),
+      )
+      return () => {
+        isCancelled = true
+        cancel()
+      }
+    }
+    return { now: () => clock.now(), wallTime: () => clock.wallTime(), setTimer }
+  }
+
   async #openStore(id: number, host: string): Promise<Store<Controller>> {
     const { random, network } = this
-    const clock: Clock = this.clock
+    const clock = this.#clockOf(id)
     const ports = { clock, random, logger: silentLogger }
     const storage = this.#disks.get(id) ?? createMemoryStorage()
     this.#disks.set(id, storage)
@@ -209,22 +247,19 @@ export class TestCluster {
     )
     const listen = this.#peers[id]
     const transport = network.transport(host)
-    const link = await openLink(
-      { peers: this.#peers, listen, transport, commandTimeoutMs: 4_000, ...ports },
-      parts,
-    )
+    const link = await openLink({ peers: this.#peers, listen, transport, commandTimeoutMs, ...ports }, parts)
     const identity = { id, directoryId: `disk-${id}`, clusterId: 'test', voters: this.controllerIds }
     const raft = { ...identity, ...ports, log, transport: link.quorum }
     const ordering = new RaftOrdering({
       raft,
       open: (stateMachine) => openRaft({ ...raft, stateMachine }),
       link,
-      timeoutMs: 4_000,
+      timeoutMs: commandTimeoutMs,
       release: () => parts.closeAll(),
     })
     this.#orderings.set(id, ordering)
     const engine = engineOf(this.#definition)
-    const store = new StoreNode<Controller>({ engine, ordering, ...ports, commandTimeoutMs: 4_000, limits })
+    const store = new StoreNode<Controller>({ engine, ordering, ...ports, commandTimeoutMs, limits })
     await store.open()
     return store
   }
@@ -240,7 +275,7 @@ export class TestCluster {
       endPoints: [{ name: 'PLAINTEXT', host: `broker-${id}`, port: 9092 }],
       logDirs: [`directory-${id}`],
       sessionTimeoutMs: this.#sessionTimeoutMs,
-      clock: this.clock,
+      clock: this.#clockOf(id),
       random: this.random,
       ...options,
     })

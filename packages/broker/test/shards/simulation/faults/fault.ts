@@ -1,0 +1,29 @@
+import type { SeededRandom } from '@quorate/base/testing'
+import type { Counters } from '../../counters.ts'
+import type { Clients } from '../clients.ts'
+import type { Machines } from '../machines.ts'
+import type { Risk } from '../risk.ts'
+import type { Run } from '../run.ts'
+
+/** The parts of one seed that faults act on. */
+export interface FaultContext {
+  readonly run: Run
+  readonly system: Counters
+  readonly random: SeededRandom
+  readonly machines: Machines
+  readonly clients: Clients
+  readonly risk: Risk
+  /** The machines whose publishers are slow. */
+  readonly slow: Set<number>
+  /** Draws the replicas of a shard. */
+  readonly someServers: () => number[]
+}
+
+/** A running process of the server `id`, and a shard, of which it need not have a replica. */
+export interface Target {
+  readonly id: number
+  readonly machine: number
+  readonly shard: number
+}
+
+export type Faults = Readonly<Record<string, (context: FaultContext, target: Target) => unknown>>

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict'
+import { errorCode } from '@quorate/base'
+import type { Faults } from './fault.ts'
+
+/** Losses of one server's data. */
+export const losses: Faults = {
+  erase({ run, system, machines, risk }, { id, machine, shard }) {
+    let isErased = false
+    if (!risk.take(id, () => isErased)) return
+    const broker = machines.broker(machine)
+    const partition = system.partitions[shard]!
+    const erased = broker.suspend(partition, { hasLostData: true }).then(() => {
+      system.disks.get(machine)!.counters.delete(shard)
+      broker.resume(partition)
+      isErased = true
+    })
+    void run.watch(erased)
+  },
+  async loseDisk({ machines, risk }, { id, machine }) {
+    if (!risk.take(id, () => machines.isServing(id))) return
+    await machines.stop(machine, false)
+    await machines.start(id, { isWiped: true })
+  },
+  /** An operator unregisters a server, and starts its disk under another id by mistake. */
+  async misplaceDisk({ run, system, machines, risk }, { id, machine }) {
+    // The controller does not trust the data of a server that has been unregistered.
+    if (!risk.take(id, () => machines.isServing(id))) return
+    await machines.stop(machine, false)
+    await run.settle(system.cluster.process(1).store.attempt.unregisterBroker({ brokerId: id }))
+    system.disks.set(19, system.disks.get(machine)!)
+    const isRefused = await system.start(19).then(
+      () => false,
+      (error: unknown) => errorCode(error) === 'BROKER_STORAGE_MISMATCH',
+    )
+    assert(isRefused, 'a server has opened the disk of another')
+  },
+}

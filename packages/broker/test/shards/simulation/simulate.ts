@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict'
+import { sleep } from '@quorate/base'
+import { seededRandom } from '@quorate/base/testing'
+import { Counters } from '../counters.ts'
+import { Clients } from './clients.ts'
+import type { FaultContext, Faults } from './faults/fault.ts'
+import { losses } from './faults/losses.ts'
+import { minimums, restoreMinimum } from './faults/minimum.ts'
+import { moves } from './faults/moves.ts'
+import { outages } from './faults/outages.ts'
+import { successors } from './faults/successors.ts'
+import { Machines } from './machines.ts'
+import { Risk } from './risk.ts'
+import { Run } from './run.ts'
+
+const ids = [11, 12, 13, 14]
+const shards = [0, 1]
+const faults: Faults = {
+  repair,
+  repairAgain: repair,
+  ...outages,
+  ...moves,
+  ...losses,
+  ...successors,
+  ...minimums,
+}
+
+/** Runs counters under faults. @returns the number of confirmed requests @throws at a loss, a stale read, unequal replicas or a stall */
+export async function simulate(seed: number): Promise<number> {
+  const random = seededRandom(seed)
+  const someServers = (): number[] => random.shuffled(ids).slice(0, 3)
+  const system = await Counters.open(ids, shards.map(someServers), {
+    seed,
+    controllers: random.chance(0.2) ? 3 : 1,
+  })
+  const { clock } = system.cluster
+  const run = new Run(system, random)
+  const risk = new Risk(system)
+  const clients = new Clients(run, risk)
+  const slow = new Set<number>()
+  const context = { run, system, random, machines: new Machines(system), clients, risk, slow, someServers }
+  let lateShare = random.pick([0, 0.01, 0.05])
+  const latencyMs = random.pick([2, 20, 60])
+  system.transit = async () => {
+    await sleep(clock, random.between(0, random.chance(lateShare) ? 2_500 : latencyMs))
+    if (random.chance(lateShare)) throw new Error('connection reset')
+  }
+  system.publishing = (machine) => slow.has(machine) && sleep(clock, random.between(0, 3_000))
+  try {
+    await injectFaults(context)
+    lateShare = 0
+    await checkRecovery(context)
+    return clients.requests
+  } finally {
+    clients.pause(Infinity)
+    await system.cluster.close()
+  }
+}
+
+async function injectFaults(context: FaultContext): Promise<void> {
+  const { run, system, random, machines, risk } = context
+  // Each seed omits some kinds of faults, so that the others meet more often.
+  const kinds = Object.keys(faults).filter((name) => name === 'repair' || random.chance(0.55))
+  for (let step = 0; step < 30; step++) {
+    const shard = random.pick(shards)
+    const id = random.chance(0.5) ? system.partitions[shard]!.leader : random.pick(ids)
+    const [machine] = random.shuffled(machines.running(id))
+    risk.review()
+    if (machine !== undefined) await faults[random.pick(kinds)]!(context, { id, machine, shard })
+    else if (id > 0) await machines.start(id)
+    await run.pass(random.between(0, random.pick([50, 400, 2_500])))
+  }
+}
+
+/** Ends every fault, except that a displaced process keeps running. */
+async function repair(context: FaultContext): Promise<void> {
+  const { system, machines, clients, slow } = context
+  system.cluster.network.heal()
+  system.isolated.clear()
+  slow.clear()
+  clients.onlyRead = undefined
+  await restoreMinimum(context)
+  for (const id of ids) await machines.start(id)
+}
+
+async function checkRecovery(context: FaultContext): Promise<void> {
+  const { run, system, random, clients, someServers } = context
+  const { clock } = system.cluster
+  const { confirmed } = clients
+  await repair(context)
+  await run.pass(3_000)
+  for (const { partitionId, replicas, removingReplicas } of system.partitions)
+    if (replicas.length - removingReplicas.length < 3)
+      await clock.settle(system.move(partitionId, someServers()))
+  await run.until('the ISRs do not fill', () => system.isHealed)
+
+  system.isolated.add(system.machineOf(random.pick(ids))!)
+  const before = confirmed.map(({ length }) => length)
+  await run.until('one isolated server stops the writes', () =>
+    confirmed.every(({ length }, shard) => length > before[shard]! + 3),
+  )
+  system.isolated.clear()
+  clients.pause(Infinity)
+  await run.until('the ISRs do not fill again', () => system.isHealed)
+  await run.pass(500)
+  for (const { partitionId, leader, isr } of system.partitions) {
+    await clock.settle(clients.request(system.machineOf(leader)!, partitionId, false))
+    for (const id of isr)
+      assert(
+        system.valueOn(system.machineOf(id)!, partitionId) === confirmed[partitionId],
+        `in-sync replica ${id} differs`,
+      )
+  }
+}
