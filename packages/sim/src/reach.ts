@@ -290,6 +290,7 @@ const recordReachNames = [
   'partitionDisksFull',
   'replicasDamaged',
   'partitionDisksWiped',
+  'imagesStalled',
 ] as const
 
 /** What happens with transactions and KIP-848 groups. */

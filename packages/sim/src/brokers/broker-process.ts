@@ -1,3 +1,4 @@
+import { silentLogger } from '@quorate/base'
 import { type Broker, openBroker } from '@quorate/broker'
 import type { Controller } from '@quorate/controller'
 import { Refusal, type Store, StoreError } from '@quorate/store'
@@ -16,6 +17,7 @@ export class BrokerProcess {
   answeredMs = -Infinity
   /** It was told to shut down gracefully. */
   isLeaving = false
+  hasSentRegistration = false
   readonly #shared: Shared
 
   constructor(host: Host, store: Store<Controller>, shared: Shared) {
@@ -48,6 +50,7 @@ export class BrokerProcess {
       initialRegistrationTimeoutMs: neverMs,
       clock: host.clock,
       random,
+      logger: silentLogger,
       ...this.#shared.extension?.brokerOptions(host, store, () => this.broker),
     })
     this.broker = broker
@@ -78,6 +81,7 @@ export class BrokerProcess {
     }
     const registerBroker: typeof store.execute.registerBroker = async (input) => {
       const old = store.image.brokers.get(input.brokerId)
+      this.hasSentRegistration = true
       const answer = await store.execute.registerBroker(input)
       reach.brokersRegistered += 1
       if (old?.fenced === false) reach.brokersReplaced += 1

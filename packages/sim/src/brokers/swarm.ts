@@ -39,7 +39,7 @@ export function swarmOfParted(seed: number): SwarmConfiguration {
   return { ...configuration, cluster: { ...cluster, voters: 3, observers: 2 + (seed % 3) } }
 }
 
-/** The configuration of `seed` for a run with power cuts and no random faults: three to five brokers. */
+/** The configuration of `seed` for a run with power cuts or lagging images, and no random faults: three to five brokers. */
 export function swarmOfPowerCuts(seed: number): SwarmConfiguration {
   const { cluster, ...configuration } = swarmOfParted(seed)
   return { ...configuration, cluster: { ...cluster, observers: cluster.observers + 1 } }

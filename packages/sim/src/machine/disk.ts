@@ -72,6 +72,7 @@ export class Disk {
   /** Since when it has worked on the oldest pending write; `undefined` if there is none. */
   writingSinceMs: number | undefined
   #plannedFailure: 'lost' | 'persisted' | undefined
+  #stalledUntilMs = 0
 
   constructor(options: DiskOptions) {
     this.#options = options
@@ -90,6 +91,11 @@ export class Disk {
     return this.#storage.tail.hardState
   }
 
+  /** No sync that begins in the next `durationMs` ends before them. */
+  stall(durationMs: number): void {
+    this.#stalledUntilMs = this.#options.nowMs() + durationMs
+  }
+
   /** Opens the log and the snapshots for a new process. @throws LOG_DAMAGED (the log's last batch is damaged) */
   async open(clock: NodeClock): Promise<{ readonly log: RaftLog; readonly snapshots: Snapshots }> {
     const log = await this.#openLog(clock)
@@ -102,7 +108,8 @@ export class Disk {
       storage: this.#storage,
       scheduleSync: (sync) => {
         const { minSyncMs, maxSyncMs } = this.#options.speed()
-        clock.setTimer(random.between(minSyncMs, maxSyncMs), sync)
+        const stallMs = this.#stalledUntilMs - this.#options.nowMs()
+        clock.setTimer(Math.max(stallMs, random.between(minSyncMs, maxSyncMs)), sync)
       },
       clock,
     })

@@ -20,6 +20,8 @@ export class BrokerDisks {
   readonly minInsyncReplicas: number
   /** The last process of each node. */
   readonly members = new Map<number, Member>()
+  /** The nodes whose next process finds no partitions. */
+  readonly toWipe = new Set<number>()
   readonly #options: ApplicationOptions
   readonly #weather: Weather
   readonly #onImage: (image: ControllerImage) => void
@@ -40,7 +42,9 @@ export class BrokerDisks {
     const { monitor, fetchTimeoutMs } = this.#options
     const { id, directoryId } = host.node
     const last = this.members.get(id)
-    const isWiped = last !== undefined && (last.directoryId !== directoryId || this.#weather.wipesDisk())
+    const isWiped =
+      last !== undefined &&
+      (this.toWipe.delete(id) || last.directoryId !== directoryId || this.#weather.wipesDisk())
     if (isWiped) monitor.reach.partitionDisksWiped += 1
     const disk = last === undefined || isWiped ? new PartitionDisk(this.#options, this.#weather) : last.disk
     this.members.set(id, { host, store, broker, disk, directoryId })

@@ -84,7 +84,8 @@ async function cut(
   }
 }
 
-async function settle({ cluster, stage }: Run): Promise<void> {
+/** Runs until the cluster has converged. @throws Violation */
+export async function settle({ cluster, stage }: Pick<Run, 'cluster' | 'stage'>): Promise<void> {
   const isSettled = (): boolean =>
     cluster.missing?.() === undefined && cluster.history.image!.partitions.size > 0
   check(

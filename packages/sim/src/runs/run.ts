@@ -7,6 +7,7 @@ import { runClients } from '../client/scenario.ts'
 import { instances } from '../coordination/instances.ts'
 import { runFleet } from '../fleet/scenario.ts'
 import { handlers } from '../handlers/scenario.ts'
+import { laggingImages } from '../records/lagging-images.ts'
 import { powerCuts } from '../records/power-cuts.ts'
 import { records, undisturbedRecords } from '../records/records.ts'
 import { linkChoices, withLimitedLinks } from '../scenario/limited-links.ts'
@@ -60,8 +61,10 @@ export const applications = {
   'from-active-controller': runOf('from-active-controller'),
   records: {
     application: records,
-    configure: (seed) =>
-      seed % 4 === 0 ? { ...swarmOfPowerCuts(seed), application: powerCuts } : swarmOfRecords(seed),
+    configure: (seed) => {
+      if (seed % 4 === 0) return { ...swarmOfPowerCuts(seed), application: powerCuts }
+      return seed % 8 === 2 ? { ...swarmOfPowerCuts(seed), application: laggingImages } : swarmOfRecords(seed)
+    },
   },
   transactions: { application: transactions, configure: swarmOfRecords },
   'records-lone-broker': runOf('lone-broker', undisturbedRecords),

@@ -39,10 +39,15 @@ export interface HostedStoreOptions<D extends Definition> extends ApplicationOpt
   readonly onConfirmed?: (askedMs: number) => void
 }
 
+/** The `commandTimeoutMs` of the stores. */
+export function commandTimeoutOf({ fetchTimeoutMs }: ApplicationOptions): number {
+  return 4 * fetchTimeoutMs
+}
+
 /** Opens a real store in the process of `host`. It ends with the process. */
 export function openOnHost<D extends Definition>(host: Host, options: HostedStoreOptions<D>): StoreNode<D> {
   const { engine, limits, fetchTimeoutMs, random, answered, monitor, onConfirmed } = options
-  const commandTimeoutMs = 4 * fetchTimeoutMs
+  const commandTimeoutMs = commandTimeoutOf(options)
   const link = commandLink(host, { reach: monitor.reach, answered, timeoutMs: fetchTimeoutMs })
   const ordering = new RaftOrdering({
     raft: host.raftOptions,

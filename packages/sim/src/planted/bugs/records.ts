@@ -30,6 +30,11 @@ export const recordBugs: readonly PlantedBug[] = [
       replace: '    rollbacks = log.rollbacks\n    isDurable ||=',
     },
   ),
+  bug('starts on an image from before its registration', {
+    file: 'lifecycle/lifecycle-driver.ts',
+    find: '!hasRegistration(store.image, registration, brokerEpoch)',
+    replace: 'false',
+  }),
   bug('serves consumers above the high watermark', {
     file: 'replicas/reading.ts',
     find: "upTo === 'log-end'",
