@@ -4,7 +4,7 @@ import { LeadingWatch } from '../../src/coordination/checks/leading.ts'
 import { SessionCheck } from '../../src/coordination/checks/sessions.ts'
 import { noFaults } from '../no-faults.ts'
 
-const violation = { rule: 'a live, connected process keeps its session' }
+const violation = /a live, connected process keeps its session/
 
 /** One voter, and an observer that has had a session for twice its timeout. No message is ever lost. */
 async function withSession() {

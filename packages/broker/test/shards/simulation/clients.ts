@@ -58,7 +58,7 @@ export class Clients {
   #tick(): void {
     const { system, random } = this.#run
     const { cluster } = system
-    void this.#run.watch(Promise.try(() => this.#checkElectable()))
+    void this.#run.watch(Promise.resolve().then(() => this.#checkElectable()))
     for (const [machine, { broker }] of system.servers) {
       if (cluster.clock.now() < this.#pausedUntilMs || cluster.frozen.has(machine)) continue
       for (const { role, partitionId } of broker.partitions)

@@ -29,6 +29,7 @@ export const successors: Faults = {
     const releases = stalled.map((other) => cluster.stallDisk(other))
     await run.pass(random.between(1, 2) * commandTimeoutMs)
     for (const release of releases) release()
+    system.labelling = () => undefined
     clients.pause(0)
   },
   /** An operator replaces a frozen machine by one with an empty or a cloned disk. The first then wakes, and both keep running. */
