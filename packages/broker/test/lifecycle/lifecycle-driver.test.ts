@@ -71,7 +71,9 @@ t.test(
   'a broker reports no offset until it has read its registration, and then the last one read',
   async (t) => {
     const read = Promise.withResolvers<void>()
-    const { clock, seen } = started({ caughtUp: async (count) => (count > 40 ? read.promise : undefined) })
+    const { clock, seen } = started({
+      caughtUp: async (count = Infinity) => (count > 40 ? read.promise : undefined),
+    })
     await clock.advance(2_000)
     read.resolve()
     await clock.advance(0)

@@ -73,7 +73,7 @@ for (const operation of ['incrementalAlterConfigs', 'legacyAlterConfigs'])
         } while (turn.again)
         t.same(
           turn.answer,
-          resources.map(({ configs: _, ...resource }) => resource),
+          resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName })),
         )
         t.same([minima(), Math.max(...sizes), cluster.image.turns.size], [['1'], 20 * partitionsInTurn, 0])
         t.same(asked, names, 'the policy sees each resource once')
@@ -122,7 +122,7 @@ t.test("an application's command sets the minimum in one transaction", async (t)
   const alter = controller.incrementalAlterConfigs
   const engine = engineOf({
     ...controller,
-    relax: command(alter.uses, {}, (tx) => alter(tx, setting('1', '')).length),
+    relax: command(alter.uses, {}, (tx) => (alter(tx, setting('1', '')) as unknown[]).length),
   })
   const leading = { now: 0, up: () => 0, random: () => 0, memories: new Map() }
   const input = engine.encodeInput('relax', {})

@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process'
 import { readdir } from 'node:fs/promises'
+import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { openSnapshots } from '../../src/index.ts'
 
-const child = `${import.meta.dirname}/crash-child.ts`
+const child = fileURLToPath(new URL('crash-child.ts', import.meta.url))
 
 /** Lets a process make snapshots from `first` on, kills it after `count`, and gives the last one it acknowledged. */
 async function killAfter(directory: string, first: number, count: number): Promise<number> {
