@@ -17,6 +17,8 @@ export interface RunOptions {
   /** For each file. */
   readonly timeoutSeconds: number
   readonly env: NodeJS.ProcessEnv
+  /** The Node.js that runs the test. @default this process's */
+  readonly node?: string
   /** Kills the test. */
   readonly signal: AbortSignal
 }
@@ -79,12 +81,12 @@ export async function runShared(
 
 async function runProcess(
   args: readonly string[],
-  { cwd, timeoutSeconds, env, signal }: RunOptions,
+  { cwd, timeoutSeconds, env, signal, node = process.execPath }: RunOptions,
   onEndOfFile?: (output: string, seconds: number) => void,
 ): Promise<Ending> {
   await (built ??= buildBundles())
   const marker = randomUUID()
-  const child = spawn(process.execPath, args, {
+  const child = spawn(node, args, {
     cwd,
     env: {
       ...env,

@@ -1,6 +1,6 @@
 /** `pnpm check:previous [--jobs N] [--list] [PATH...]`: runs the public tests and examples of the last release on this checkout. */
-import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { join, relative, resolve, sep } from 'node:path'
+import { chmodSync, copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, join, relative, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
 import { defaultJobs } from '../../../tools/test-runner/default-jobs.ts'
 import { runFile } from '../../../tools/test-runner/run-file.ts'
@@ -61,6 +61,14 @@ function prepare(): void {
   linkDependencies(root, head)
 }
 
+/** pnpm installs Node.js inside the checkout, and a release's programs may pass its path to a shell without quotes. */
+function nodeWithoutSpaces(): string {
+  if (!/\s/.test(process.execPath)) return process.execPath
+  const copy = join(scratch, basename(process.execPath))
+  copyFileSync(process.execPath, copy)
+  return copy
+}
+
 async function runAll(): Promise<void> {
   const read = (name: string): unknown => JSON.parse(readFileSync(join(import.meta.dirname, name), 'utf8'))
   const all = read('expected-differences.json') as Difference[]
@@ -70,6 +78,7 @@ async function runAll(): Promise<void> {
     .filter((difference) => !selected.some(({ file }) => file === difference.file))
     .map(({ file, test }) => `${file}: listed, but did not run: ${test}`)
   const totals = { files: 0, tests: 0, assertions: 0, skipped: 0 }
+  const node = nodeWithoutSpaces()
   const queue = selected.entries()
 
   async function work(): Promise<void> {
@@ -82,7 +91,7 @@ async function runAll(): Promise<void> {
         QUORATE_TEST_REPORT: path,
         QUORATE_TEST_DAY: days[file],
       }
-      const result = await runFile(file, { cwd: root, timeoutSeconds: 600, env, signal: stop.signal })
+      const result = await runFile(file, { cwd: root, timeoutSeconds: 600, env, node, signal: stop.signal })
       const report: Report | undefined = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined
       const found = problemsOf(
         report,
