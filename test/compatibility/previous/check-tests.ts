@@ -55,8 +55,14 @@ if (values.list === true) {
 function prepare(): void {
   for (const [file, text] of selection.publicTexts()) writeFileSync(file, text)
   const reporter = `import ${JSON.stringify(import.meta.resolve('./reporter.ts'))};`
-  for (const { file } of selected)
-    writeFileSync(join(root, file), reporter + readFileSync(join(root, file), 'utf8'))
+  for (const { file } of selected) {
+    const text = readFileSync(join(root, file), 'utf8')
+    // The runner finds `// Virtual time.` only on a line of its own.
+    writeFileSync(
+      join(root, file),
+      text.replace(/^(?:\/\/.*\n)*/, (comments) => comments + reporter),
+    )
+  }
   replaceSources(root, head, selection)
   linkDependencies(root, head)
 }
