@@ -159,17 +159,22 @@ export class TestCluster {
     this.network.partition(inside, outside)
   }
 
+  /** Heals the links of one process. */
+  reconnect(id: number): void {
+    const { host } = this.process(id)
+    for (const other of this.processes.values()) {
+      this.network.unblock(host, other.host)
+      this.network.unblock(other.host, host)
+    }
+  }
+
   /** A broker's process gets no message, and none of its timers fires, until what is returned is called. */
   freeze(id: number): () => void {
     const { promise, resolve } = Promise.withResolvers<void>()
     this.frozen.set(id, promise)
     this.cutOff(id)
     return () => {
-      const { host } = this.process(id)
-      for (const other of this.processes.values()) {
-        this.network.unblock(host, other.host)
-        this.network.unblock(other.host, host)
-      }
+      this.reconnect(id)
       this.frozen.delete(id)
       resolve()
     }

@@ -42,6 +42,8 @@ export const successors: Faults = {
     if (random.chance(0.5)) system.disks.set(successor, structuredClone(system.disks.get(machine)!))
     else system.disks.delete(successor)
     await system.start(successor, { id })
+    // An earlier fault may have cut off that machine.
+    system.cluster.reconnect(successor)
     // Within its session the first process could still acknowledge writes, which would make the clone an outdated disk.
     await run.pass(sessionTimeoutMs)
     await run.until('a successor does not register', () => system.machineOf(id) === successor)
