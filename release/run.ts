@@ -11,6 +11,8 @@ export function run(program: string, options: readonly string[], directory: stri
   const shell = process.platform === 'win32'
   const { status, stdout, stderr, error } = spawnSync(program, options, {
     cwd: directory,
+    // Callers parse the output.
+    env: { ...process.env, FORCE_COLOR: undefined },
     encoding: 'utf8',
     maxBuffer: 64 * 1024 * 1024,
     shell,
