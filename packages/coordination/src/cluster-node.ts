@@ -138,7 +138,7 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
   async sync({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     this.#stop.signal.throwIfAborted()
     const { store } = this.#options
-    // The result of any command arrives after the state that it read.
+    // Without a barrier, a command waits for the state that it read, but only until its deadline.
     await (store.barrier?.(signal && { signal }) ?? raceSignal(store.attempt.leaderTime({}), signal))
   }
 
