@@ -37,7 +37,7 @@ export type { PartitionFailure, PartitionResult } from './partition/failure.ts'
 export type { ProducerStatus } from './partition/producer-entry.ts'
 export type { TransactionalAppend, Verification } from './partition/producer-states.ts'
 export type { CoordinatorLink } from './replicas/coordinator-link.ts'
-export type { IsrCandidate } from './replication/is-caught-up.ts'
+export type { IsrCandidate } from './isr/is-caught-up.ts'
 export type { ReplicationOptions } from './replication/options.ts'
 export type {
   AbortedTransaction,

@@ -25,7 +25,7 @@ import type { ControllerChannel } from './controller-channel.ts'
 import type { BrokerMetrics } from './observing/metrics.ts'
 import { checkImage } from './delta-applier/check-image.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
-import type { IsrCandidate } from './replication/is-caught-up.ts'
+import type { IsrCandidate } from './isr/is-caught-up.ts'
 import {
   type ParsedReplicationOptions,
   type ReplicationOptions,

@@ -1,28 +1,16 @@
 import type { Clock, Logger } from '@quorate/base'
 import { OfflineDirectory } from '@quorate/controller'
 import type { ControllerChannel } from '../controller-channel.ts'
-import {
-  directoryOf,
-  type Partition,
-  partitionKey,
-  type PartitionName,
-} from '../delta-applier/local-partitions.ts'
+import { directoryOf, partitionKey } from '../delta-applier/local-partitions.ts'
+import type { OfflineReplicas } from '../isr/directory-assignments.ts'
 import type { Replica } from '../replicas/replica.ts'
 import type { PartitionStorage } from '../storage/partition-log.ts'
 import { DiskSpace } from './disk-space.ts'
 import { HeldPartitions } from './held-partitions.ts'
 import { Repairs } from './repairs.ts'
-import { RepeatedRequest } from './repeated-request.ts'
+import { RepeatedRequest } from '../repeated-request.ts'
 import { SetAsideLogs } from './set-aside-logs.ts'
 import { wantedDirectory } from './wanted-directory.ts'
-
-/** Decides which replicas with records are out of service. */
-export interface OfflineReplicas {
-  /** The replicas that may have to be taken out of service. */
-  candidates(): Iterable<PartitionName>
-  /** See `wantedDirectory`. `onReported` is called once the controller has recorded it. */
-  wanted(partition: Partition): { readonly directory: string | undefined; readonly onReported: () => void }
-}
 
 /** What {@link LocalFailures} needs from its broker. */
 export interface LocalFailuresOptions {

@@ -1,6 +1,6 @@
 import type { Clock, Logger, Offset } from '@quorate/base'
 import type { BrokerErrorCode } from '../errors.ts'
-import { RepeatedRequest } from '../failures/repeated-request.ts'
+import { RepeatedRequest } from '../repeated-request.ts'
 import type { BrokerStateName } from './lifecycle.ts'
 
 /** Options of {@link ReaderProgress}. */

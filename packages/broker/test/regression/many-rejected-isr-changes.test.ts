@@ -2,7 +2,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import { silentLogger, systemClock } from '@quorate/base'
 import t from 'tap'
-import { InSyncSets } from '../../src/replication/in-sync-sets.ts'
+import { InSyncSets } from '../../src/isr/in-sync-sets.ts'
 
 interface Request {
   topics: [{ topicId: string; partitions: object[] }]

@@ -74,14 +74,14 @@ export const brokerBugs: readonly PlantedBug[] = [
   {
     name: 'does not add returning replicas to the ISR',
     package: 'broker',
-    edits: [{ file: 'replication/in-sync-sets.ts', find: 'reset || hasReturned', replace: 'reset' }],
+    edits: [{ file: 'isr/in-sync-sets.ts', find: 'reset || hasReturned', replace: 'reset' }],
   },
   {
     name: 'holds partitions that are no longer assigned to it',
     package: 'broker',
     edits: [
       {
-        file: 'replication/partition-table.ts',
+        file: 'isr/partition-table.ts',
         find: 'let added = -deletes.length',
         replace: 'let added = 0',
       },
@@ -92,7 +92,7 @@ export const brokerBugs: readonly PlantedBug[] = [
     package: 'broker',
     edits: [
       {
-        file: 'replication/in-sync-sets.ts',
+        file: 'isr/in-sync-sets.ts',
         find: 'for (const candidate of retry) this.#add(candidate)',
         replace: '',
       },

@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { Test } from 'tap'
 import { deltaApplierReader } from '../../src/delta-applier/store-reader.ts'
-import { PartitionTable } from '../../src/replication/partition-table.ts'
+import { PartitionTable } from '../../src/isr/partition-table.ts'
 import { LocalCluster } from '../support/local-cluster.ts'
 
 /** A cluster with brokers 1, 2 and 3, and the table of broker 1. */

@@ -21,7 +21,7 @@ import {
 } from '../delta-applier/local-partitions.ts'
 import type { DeltaPublisher } from '../delta-applier/publisher.ts'
 import { BrokerError } from '../errors.ts'
-import type { OfflineReplicas } from './local-failures.ts'
+import type { OfflineReplicas } from './directory-assignments.ts'
 
 /** Options of `broker.suspend`. */
 export interface SuspendOptions {

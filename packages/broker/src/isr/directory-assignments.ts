@@ -1,10 +1,23 @@
 import type { Controller } from '@quorate/controller'
 import type { Change, ChangeReader } from '@quorate/store'
 import type { ControllerChannel } from '../controller-channel.ts'
-import { directoryOf, isOffline, type Partition, partitionKey } from '../delta-applier/local-partitions.ts'
-import type { OfflineReplicas } from '../failures/local-failures.ts'
+import {
+  directoryOf,
+  isOffline,
+  type Partition,
+  partitionKey,
+  type PartitionName,
+} from '../delta-applier/local-partitions.ts'
 import { Serial, visitAll } from '../serial.ts'
 import type { PartitionTable } from './partition-table.ts'
+
+/** Decides which replicas are out of service. */
+export interface OfflineReplicas {
+  /** The replicas that may have to be taken out of service. */
+  candidates(): Iterable<PartitionName>
+  /** See `wantedDirectory`. `onReported` is called once the controller has recorded it. */
+  wanted(partition: Partition): { readonly directory: string | undefined; readonly onReported: () => void }
+}
 
 /** Options of {@link DirectoryAssignments}. */
 export interface DirectoryAssignmentsOptions {
