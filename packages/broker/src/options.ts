@@ -102,7 +102,7 @@ export interface BrokerOptions<
   readonly controlledShutdownTimeoutMs?: number
   /** Receives the gauges that `brokerMetrics` lists. @default none */
   readonly metrics?: BrokerMetrics
-  /** A pino logger, or one with the same methods. @default only BROKER_CATCH_UP_FAILED, BROKER_NOT_SERVING and BROKER_SESSION_MISMATCH are reported, as process warnings */
+  /** A pino logger, or one with the same methods. @default only BROKER_CATCH_UP_FAILED, BROKER_MIN_ISR_UNSET, BROKER_NOT_SERVING, BROKER_SESSION_MISMATCH and BROKER_SHARD_BUSY are reported, as process warnings */
   readonly logger?: Logger
   /** @default systemClock */
   readonly clock?: Clock
@@ -168,7 +168,13 @@ export interface ParsedBrokerOptions
   readonly replication?: ParsedReplicationOptions
 }
 
-const alwaysReported = ['BROKER_CATCH_UP_FAILED', 'BROKER_NOT_SERVING', 'BROKER_SESSION_MISMATCH']
+const alwaysReported = [
+  'BROKER_CATCH_UP_FAILED',
+  'BROKER_MIN_ISR_UNSET',
+  'BROKER_NOT_SERVING',
+  'BROKER_SESSION_MISMATCH',
+  'BROKER_SHARD_BUSY',
+]
 
 /** @throws TypeError that names every invalid field */
 export function parseBrokerOptions(

@@ -10,6 +10,9 @@ import {
 } from '@quorate/base'
 import { type BrokerErrorCode, errorMessage } from '../errors.ts'
 import type { Serial } from '../serial.ts'
+import type { CopyPlace, CopyQueue } from './copy-queue.ts'
+import { LagTimer } from './lag-timer.ts'
+import type { SummarizedWarnings } from './summarized-warnings.ts'
 
 /** The receiver of one write or copy. */
 export interface ShardFollower {
@@ -29,25 +32,35 @@ export type CopyShard = (follower: ShardFollower, pauseWrites: () => Promise<voi
 /** What all links of a server share. */
 export interface LinkPorts {
   readonly copy: CopyShard
+  readonly copies: CopyQueue
   readonly maxLagMs: number
   readonly retryBackoff: BackoffLimits
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
+  readonly warnings: SummarizedWarnings
 }
 
 /** Options of {@link FollowerLink}. */
 export interface LinkOptions {
+  readonly brokerId: number
   readonly brokerEpoch: number | undefined
   /** Held by whatever reads or changes the local replica. */
   readonly lock: Serial
   /** Addresses the follower with a token that supersedes all earlier ones. */
   readonly address: () => Omit<ShardFollower, 'signal'>
+  /** Whether a request is waiting for this follower. */
+  readonly isAwaited: () => boolean
+  /** Whether the shard can serve no request while this follower is not equal. */
+  readonly isNeeded: () => boolean
   /** `isEqual` or `isLagging` has changed. */
   readonly onChange: () => void
   /** The copy to a lagging follower has failed again, after it last did at `previousMs`. */
   readonly onFailure: (previousMs: number) => void
 }
+
+/** After a failed copy, the writes run this many times as long as it has paused them. A slow follower thus costs a fifth of the time. */
+const restPerPause = 4
 
 /**
  * Keeps one process of a follower equal to its leader. It sends each write once, and repairs every doubt with a copy, so the
@@ -56,62 +69,102 @@ export interface LinkOptions {
 export class FollowerLink {
   /** It has exactly the leader's data, apart from a write that holds the lock. */
   isEqual = false
-  /** It has not been equal for `maxLagMs`. */
+  /** It has not been equal for `maxLagMs`, apart from its time in the queue of copies. */
   isLagging = false
+  /** It lacks a write that enough others have. The leader sets this, and a copy clears it. */
+  isDispensable = false
   /** When a copy last failed while it was lagging. */
   failedMs = -Infinity
   readonly #ports: LinkPorts
   readonly #options: LinkOptions
   /** Of the running write, copy or backoff. */
   #call = new AbortController()
-  #cancelLag: Cancel | undefined
+  #lag: LagTimer | undefined
+  /** Of the queued or running copy. */
+  #place: CopyPlace | undefined
+  /** The next copy skips the queue. */
+  #isUrgent = false
+  /** For how long the last copy has paused the writes. */
+  #pausedMs = 0
+  #rest: AbortController | undefined
   #isClosed = false
 
   constructor(ports: LinkPorts, options: LinkOptions) {
     this.#ports = ports
     this.#options = options
-    void this.#repair(ports.clock.now())
+    void this.#repair(ports.maxLagMs)
   }
 
   get brokerEpoch(): number | undefined {
     return this.#options.brokerEpoch
   }
 
-  /** Sends a write to an equal follower. The caller holds the lock. */
-  async send(send: (follower: ShardFollower) => unknown): Promise<void> {
-    if (!this.isEqual) return
-    const startMs = this.#ports.clock.now()
+  /**
+   * Sends a write to an equal follower. The caller holds the lock.
+   *
+   * @returns whether it was sent and has failed
+   */
+  async send(send: (follower: ShardFollower) => unknown): Promise<boolean> {
+    if (!this.isEqual) return false
+    const { clock, maxLagMs } = this.#ports
+    const startMs = clock.now()
     const follower = this.#nextCall()
     const cancel = this.#limit('the follower has not acknowledged a write')
     try {
       await raceSignal(Promise.resolve(send(follower)), follower.signal)
+      return false
     } catch (error) {
+      // A real timer can fire slightly before the clock shows its delay.
+      const remainingMs = follower.signal.aborted ? 0 : startMs + maxLagMs - clock.now()
       this.isEqual = false
       this.#call.abort(error)
-      if (this.#isClosed) return
+      if (this.#isClosed) return true
       this.#report('info', follower, error)
-      void this.#repair(startMs)
+      void this.#repair(remainingMs)
+      return true
     } finally {
       cancel()
     }
   }
 
+  /** Call it when `isAwaited` or `isNeeded` may have become true. */
+  review(): void {
+    if (this.#place?.isQueued === true && this.#options.isAwaited()) this.#place.skipQueue()
+    if (this.#rest !== undefined && this.#options.isNeeded()) this.#rest.abort()
+  }
+
+  /** A request was refused for lack of replicas, so one copy skips the queue: the queued one, or else the next. */
+  hurry(): void {
+    if (this.#place?.isQueued === true) this.#place.skipQueue()
+    else this.#isUrgent = !this.isEqual
+    this.#rest?.abort()
+  }
+
   close(): void {
     this.#isClosed = true
     this.isEqual = false
-    this.#cancelLag?.()
+    this.#lag?.stop()
+    this.#place?.release()
+    this.#rest?.abort()
     this.#call.abort(new Error('the leader no longer replicates to this follower'))
   }
 
-  async #repair(sinceMs: number): Promise<void> {
-    const { clock, random, retryBackoff, maxLagMs } = this.#ports
-    this.#cancelLag = clock.setTimer(Math.max(0, sinceMs + maxLagMs - clock.now()), () => {
+  /** @param remainingMs - the time until the follower counts as lagging */
+  async #repair(remainingMs: number): Promise<void> {
+    const { clock, copies } = this.#ports
+    const lag = (this.#lag = new LagTimer(clock, remainingMs, () => {
       this.isLagging = true
       this.#options.onChange()
-    })
-    // The application's code must not run inside the change that created this link.
-    await Promise.resolve()
+    }))
     for (let attempts = 0, warnings = 0; !this.#isClosed; attempts++) {
+      const place = (this.#place = copies.enter(this.#options.brokerId))
+      if (this.#isUrgent || this.#options.isAwaited()) place.skipQueue()
+      this.#isUrgent = false
+      if (place.isQueued) lag.stop()
+      // This always yields: the application's code must not run inside the change that created this link.
+      await place.ready
+      if (this.#isClosed) return
+      lag.run()
       const follower = this.#nextCall()
       try {
         return await this.#copy(follower)
@@ -120,29 +173,48 @@ export class FollowerLink {
         // After every election, a follower refuses copies until it has the new epoch.
         const warns = this.isLagging && Number.isInteger(Math.log2(++warnings))
         this.#report(warns ? 'warn' : 'debug', follower, error)
+      } finally {
+        place.release()
+        // A write may have failed since the copy ended, and begun the next repair.
+        if (this.#place === place) this.#place = undefined
       }
-      const { signal } = (this.#call = new AbortController())
-      if (this.isLagging) {
-        const previousMs = this.failedMs
-        this.failedMs = clock.now()
-        this.#options.onFailure(previousMs)
-      }
-      // Only `close` aborts it, which ends the loop.
-      await sleep(clock, backoffMs(attempts, random, retryBackoff), signal).catch(() => undefined)
+      await this.#backOff(attempts)
     }
   }
 
+  async #backOff(attempts: number): Promise<void> {
+    const { clock, random, retryBackoff } = this.#ports
+    const { signal } = (this.#call = new AbortController())
+    if (this.isLagging) {
+      const previousMs = this.failedMs
+      this.failedMs = clock.now()
+      this.#options.onFailure(previousMs)
+    }
+    const delayMs = backoffMs(attempts, random, retryBackoff)
+    // Only `close` aborts it, which ends the repair.
+    await sleep(clock, delayMs, signal).catch(() => undefined)
+    const restMs = restPerPause * this.#pausedMs - delayMs
+    // A shard that needs this follower has no writes to protect, and the rest would only prolong its outage.
+    if (restMs <= 0 || this.#isClosed || this.#options.isNeeded()) return
+    this.#rest = new AbortController()
+    await sleep(clock, restMs, this.#rest.signal).catch(() => undefined)
+    this.#rest = undefined
+  }
+
   async #copy(follower: ShardFollower): Promise<void> {
+    const { clock } = this.#ports
     const { signal } = follower
     const call = this.#call
     const locked = Promise.withResolvers<void>()
     const ended = Promise.withResolvers<void>()
     let holding: Promise<void> | undefined
     let cancelLimit: Cancel | undefined
+    let pausedAtMs: number | undefined
     const pauseWrites = (): Promise<void> => {
       holding ??= this.#options.lock.run(async () => {
         if (signal.aborted) return
         cancelLimit = this.#limit('the copy has paused the writes, and has not ended')
+        pausedAtMs = clock.now()
         locked.resolve()
         await ended.promise
       })
@@ -153,15 +225,19 @@ export class FollowerLink {
       signal.throwIfAborted()
       if (cancelLimit === undefined)
         throw new TypeError('copy must await pauseWrites() before it sends the last changes')
-      this.#cancelLag?.()
+      this.#lag?.stop()
+      this.#lag = undefined
+      this.#isUrgent = false
       this.isEqual = true
       this.isLagging = false
+      this.isDispensable = false
       this.failedMs = -Infinity
       this.#options.onChange()
     } catch (error) {
       call.abort(error)
       throw error
     } finally {
+      this.#pausedMs = pausedAtMs === undefined ? 0 : clock.now() - pausedAtMs
       cancelLimit?.()
       ended.resolve()
     }
@@ -184,9 +260,9 @@ export class FollowerLink {
     err: unknown,
   ): void {
     const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
-    this.#ports.logger[level](
-      { code, topicName, partitionId, brokerId, err },
-      `cannot replicate ${topicName}-${partitionId} to broker ${brokerId}, and will copy it: ${errorMessage(err)}`,
-    )
+    const fields = { code, topicName, partitionId, brokerId, err }
+    const message = `cannot replicate ${topicName}-${partitionId} to broker ${brokerId}, and will copy it: ${errorMessage(err)}`
+    if (level === 'warn') this.#ports.warnings.warn(`failed copies to broker ${brokerId}`, fields, message)
+    else this.#ports.logger[level](fields, message)
   }
 }

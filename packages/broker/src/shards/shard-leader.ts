@@ -1,3 +1,4 @@
+import type { Logger } from '@quorate/base'
 import { configByTopic, type ControllerImage } from '@quorate/controller'
 import { isBelowMinimum } from '@quorate/controller/internal'
 import type { ControllerChannel } from '../controller-channel.ts'
@@ -9,6 +10,7 @@ import { isActive } from '../isr/isr-proposal.ts'
 import { Serial } from '../serial.ts'
 import { FollowerLink, type LinkPorts, type ShardFollower } from './follower-link.ts'
 import { encodeToken } from './token.ts'
+import { watchCallback } from './watch-callback.ts'
 
 /** The two halves of a write. */
 export interface ShardWrite<Result> {
@@ -24,6 +26,8 @@ export interface ShardWrite<Result> {
 export interface LeaderPorts extends LinkPorts {
   readonly store: Pick<ControllerChannel, 'attempt' | 'image'>
   readonly isServing: () => boolean
+  /** Limits repeats across all shards, whose requests to the controller fail together. */
+  readonly requestLogger: Logger
   /** Lets another replica lead. */
   readonly resign: (partition: LocalPartition) => void
 }
@@ -46,6 +50,7 @@ export class ShardLeader {
   readonly #confirmed = new Set<number>()
   readonly #removal: RepeatedRequest
   #partition: LocalPartition
+  /** Set while a request waits for followers. */
   #wake: (() => void) | undefined
   #waiting = 0
   #sequence = 0
@@ -56,7 +61,10 @@ export class ShardLeader {
     this.#partition = partition
     this.#lock = lock
     this.#brokerEpoch = image.brokers.get(partition.leader)?.brokerEpoch ?? 0
-    this.#removal = new RepeatedRequest(() => this.#removeLaggards(), ports)
+    this.#removal = new RepeatedRequest(() => this.#removeLaggards(), {
+      clock: ports.clock,
+      logger: ports.requestLogger,
+    })
   }
 
   get leaderEpoch(): number {
@@ -78,6 +86,7 @@ export class ShardLeader {
       this.#links.delete(id)
     }
     for (const id of followers) if (!this.#links.has(id)) this.#links.set(id, this.#linkTo(id, image))
+    for (const link of this.#links.values()) link.review()
     this.#changed()
   }
 
@@ -91,8 +100,10 @@ export class ShardLeader {
 
   write<Result>({ apply, send, signal }: ShardWrite<Result>): Promise<Result> {
     const replicate = async (): Promise<Result> => {
-      const result = await apply()
-      await Promise.all(Array.from(this.#links.values(), (link) => link.send((to) => send(to, result))))
+      const result = await watchCallback(this.#ports, this.#partition, 'write', apply)
+      const links = [...this.#links.values()]
+      const hasFailed = await Promise.all(links.map((link) => link.send((to) => send(to, result))))
+      this.#dispenseWith(links.filter((_, index) => hasFailed[index]))
       return result
     }
     return this.#inOrder(async () => {
@@ -106,7 +117,8 @@ export class ShardLeader {
   }
 
   read<Result>(read: () => Result | Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
-    return this.#inOrder(() => this.#locked(read, signal))
+    const watched = (): Promise<Result> => watchCallback(this.#ports, this.#partition, 'read', read)
+    return this.#inOrder(() => this.#locked(watched, signal))
   }
 
   /** The broker has started or stopped serving. */
@@ -144,7 +156,10 @@ export class ShardLeader {
     for (;;) {
       this.#assertAvailable()
       if ([...this.#links].every(([id, link]) => link.isEqual || !this.#isElectable(id))) return
-      await new Promise<void>((resolve) => void (this.#wake = resolve))
+      const woken = new Promise<void>((resolve) => void (this.#wake = resolve))
+      for (const link of this.#links.values()) link.review()
+      await woken
+      this.#wake = undefined
     }
   }
 
@@ -155,8 +170,13 @@ export class ShardLeader {
     const isDeposed = store.image.partitions.get([topicId, partitionId])?.leaderEpoch !== leaderEpoch
     if (this.#isClosed || isDeposed) throw this.#error('BROKER_NOT_LEADER', 'has a new leader epoch')
     if (!isServing()) throw this.#error('BROKER_NOT_LEADER', 'is on a broker that is not serving')
-    if (isBelowMinimum(this.#partition, this.#minimum))
-      throw this.#error('BROKER_NOT_ENOUGH_REPLICAS', `has only the ISR [${isr.join(', ')}]`)
+    if (!this.#isBelowMinimum) return
+    for (const link of this.#links.values()) link.hurry()
+    throw this.#error('BROKER_NOT_ENOUGH_REPLICAS', `has only the ISR [${isr.join(', ')}]`)
+  }
+
+  get #isBelowMinimum(): boolean {
+    return isBelowMinimum(this.#partition, this.#minimum)
   }
 
   get #minimum(): number {
@@ -174,8 +194,11 @@ export class ShardLeader {
     const token = (): string =>
       encodeToken({ clusterId, topicId, partitionId, ...epochs, sequence: ++this.#sequence })
     return new FollowerLink(this.#ports, {
+      brokerId,
       brokerEpoch,
       lock: this.#lock,
+      isAwaited: () => this.#wake !== undefined && this.#isElectable(brokerId),
+      isNeeded: () => this.#isElectable(brokerId) || this.#isBelowMinimum,
       address: () => ({ topicId, topicName, partitionId, brokerId, token: token() }),
       onChange: () => this.#changed(),
       onFailure: (previousMs) => this.#resignIfIsolated(previousMs),
@@ -187,27 +210,56 @@ export class ShardLeader {
     this.wake()
   }
 
+  /**
+   * Lets the followers whose `send` has failed leave the ISR at once, if enough members have the write. It decides once for each write,
+   * under the lock, where no copy can end. Otherwise, after two failed sends, the follower that is repaired first would evict the other.
+   */
+  #dispenseWith(failed: readonly FollowerLink[]): void {
+    if (failed.length === 0 || !this.#hasEnoughEqual) return
+    for (const link of failed) link.isDispensable = true
+    this.#changed()
+  }
+
+  /** Whether the leader and its equal followers in the ISR reach the minimum, and keep each write on two disks. */
+  get #hasEnoughEqual(): boolean {
+    const followers = this.#partition.isr.filter((id) => this.#links.get(id)?.isEqual === true)
+    return 1 + followers.length >= Math.max(2, this.#minimum)
+  }
+
+  /** The members that must leave the ISR. A dispensable one stays if another has left or failed since. */
   get #laggards(): number[] {
-    return this.#partition.isr.filter((id) => this.#links.get(id)?.isLagging === true)
+    return this.#partition.isr.filter((id) => {
+      const link = this.#links.get(id)
+      return link !== undefined && (link.isLagging || (link.isDispensable && this.#hasEnoughEqual))
+    })
   }
 
   /** Requests keep waiting for a laggard until the image shows its removal. @returns whether to check again */
   async #removeLaggards(): Promise<boolean> {
-    const { topicId, topicName, partitionId, leader, leaderEpoch, partitionEpoch, isr } = this.#partition
-    const { store, logger, maxLagMs } = this.#ports
+    const { topicId, partitionId, leader, leaderEpoch, partitionEpoch, isr } = this.#partition
     const laggards = this.#laggards
     if (laggards.length === 0) return false
-    const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
-    const message = `broker ${laggards.join(' and ')} lags in ${topicName}-${partitionId}, and leaves its ISR`
-    logger.warn({ code, ...this.#details, laggards, maxLagMs }, message)
+    for (const brokerId of laggards) this.#reportRemoval(brokerId, laggards)
     const newIsrWithEpochs = isr.filter((id) => !laggards.includes(id)).map((brokerId) => ({ brokerId }))
     const partitions = [{ partitionIndex: partitionId, leaderEpoch, partitionEpoch, newIsrWithEpochs }]
-    await store.attempt.alterPartition({
+    await this.#ports.store.attempt.alterPartition({
       brokerId: leader,
       brokerEpoch: this.#brokerEpoch,
       topics: [{ topicId, partitions }],
     })
     return true
+  }
+
+  #reportRemoval(brokerId: number, laggards: readonly number[]): void {
+    const { topicName, partitionId } = this.#partition
+    const { logger, warnings, maxLagMs } = this.#ports
+    const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
+    const fields = { code, ...this.#details, brokerId, laggards, maxLagMs }
+    const consequence = `in ${topicName}-${partitionId}, and leaves its ISR`
+    if (this.#links.get(brokerId)!.isLagging)
+      warnings.warn(`the lag of broker ${brokerId}`, fields, `broker ${brokerId} lags ${consequence}`)
+    // One lost request is harmless. If the fault lasts, the copies warn.
+    else logger.info(fields, `broker ${brokerId} has missed a write ${consequence}`)
   }
 
   /**
@@ -225,7 +277,8 @@ export class ShardLeader {
     )
       return
     const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
-    this.#ports.logger.warn(
+    this.#ports.warnings.warn(
+      'leaders that resign',
       { code, ...this.#details },
       `the leader of ${topicName}-${partitionId} reaches no follower, and resigns`,
     )

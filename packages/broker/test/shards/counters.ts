@@ -33,16 +33,21 @@ export class Counters {
   publishing: (id: number) => unknown = () => undefined
   /** Awaited in the write of an empty disk's label. */
   labelling: () => unknown = () => undefined
+  /** Awaited at the start of each copy. */
+  copying: (from: number, follower: ShardFollower) => unknown = () => undefined
+  readonly #serverOptions: Partial<ShardServerOptions>
 
-  constructor(cluster: TestCluster) {
+  constructor(cluster: TestCluster, serverOptions: Partial<ShardServerOptions> = {}) {
     this.cluster = cluster
+    this.#serverOptions = serverOptions
   }
 
   static async open(
     ids: number[],
     assignments: number[][],
     options: Partial<ClusterOptions> = {},
-    minimum = 2,
+    minimum: number | 'unset' = 2,
+    serverOptions: Partial<ShardServerOptions> = {},
   ) {
     const cluster = await TestCluster.open({
       controllers: 1,
@@ -50,13 +55,13 @@ export class Counters {
       sessionTimeoutMs,
       ...options,
     })
-    const counters = new Counters(cluster)
+    const counters = new Counters(cluster, serverOptions)
     for (const id of ids) await counters.start(id)
     await cluster.until(() => cluster.brokers.every(({ serving }) => serving))
     const topic = {
       name: 'counters',
       assignments: assignments.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
-      configs: [{ name: 'min.insync.replicas', value: String(minimum) }],
+      configs: minimum === 'unset' ? [] : [{ name: 'min.insync.replicas', value: String(minimum) }],
     }
     await cluster.clock.settle(counters.execute.createTopics({ topics: [topic] }))
     await cluster.clock.advance(300)
@@ -113,11 +118,13 @@ export class Counters {
             },
           ],
           copy: async (follower, pauseWrites) => {
+            await this.copying(id, follower)
             await this.#send(id, follower, 'probe', (own) => own)
             await pauseWrites()
             const whole = counters.get(follower.partitionId) ?? ''
             await this.#send(id, follower, 'copy', () => whole)
           },
+          ...this.#serverOptions,
           ...more,
         })
         this.servers.set(id, server)

@@ -29,10 +29,11 @@ const faults: Faults = {
 export async function simulate(seed: number): Promise<number> {
   const random = seededRandom(seed)
   const someServers = (): number[] => random.shuffled(ids).slice(0, 3)
-  const system = await Counters.open(ids, shards.map(someServers), {
-    seed,
-    controllers: random.chance(0.2) ? 3 : 1,
-  })
+  const assignments = shards.map(someServers)
+  const cluster = { seed, controllers: random.chance(0.2) ? 3 : 1 }
+  // With two shards, only a limit of 1 makes a copy wait.
+  const limit = random.chance(0.5) ? { maxCopiesPerFollower: 1 } : {}
+  const system = await Counters.open(ids, assignments, cluster, 2, limit)
   const { clock } = system.cluster
   const run = new Run(system, random)
   const risk = new Risk(system)
