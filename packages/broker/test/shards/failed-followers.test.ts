@@ -6,10 +6,10 @@ import { recordedLogger } from './recorded-logger.ts'
 const never = new Promise(() => undefined)
 const reset = (): Promise<never> => Promise.reject(new Error('connection reset'))
 
-/** Server 11 leads one counter. `maxLagMs` is 600. */
-async function open(t: Test, replicas = [11, 12, 13], minimum = 2) {
+/** Server 11 leads one counter. */
+async function open(t: Test, replicas = [11, 12, 13], minimum = 2, maxLagMs = 600) {
   const { logger, lines, warnings } = recordedLogger()
-  const system = await Counters.open([11, 12, 13], [replicas], {}, minimum, { logger })
+  const system = await Counters.open([11, 12, 13], [replicas], {}, minimum, { logger, maxLagMs })
   const { cluster } = system
   const { clock } = cluster
   t.teardown(() => cluster.close())
@@ -63,14 +63,16 @@ for (const [situation, replicas, minimum, failing] of [
   })
 
 t.test('a follower that has missed a write stays if the other one leaves first', async (t) => {
-  const { system, cluster, clock, partition } = await open(t, [11, 12, 13], 1)
-  system.transit = (_, to, kind) => to === 13 && (kind === 'write' ? reset() : sleep(clock, 290))
+  const { system, cluster, clock, partition } = await open(t, [11, 12, 13], 1, 5_000)
+  system.transit = (_, to, kind) =>
+    to === 13 && (kind === 'write' ? sleep(clock, 100).then(reset) : sleep(clock, 1_000))
   // The leader does not see the suspension yet, so its first removal has an outdated partition epoch.
   const wake = cluster.stallDisk(11)
+  const write = system.increment(11, 'a')
+  await clock.advance(10)
   await clock.settle(cluster.broker(12).suspend(partition()))
   const before = partition()
-  const write = system.increment(11, 'a')
-  await clock.advance(20)
+  await clock.advance(200)
   wake()
   await clock.settle(write)
   t.same(partition(), before)
