@@ -717,6 +717,9 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      level:
+        specifier: 'catalog:'
+        version: 10.0.0
 
   packages/console:
     dependencies:

@@ -22,7 +22,9 @@ export function entryPoints(): Record<string, string> {
   )
 }
 
-/** Whether the program at `url` is `quorate` or an example. They import only entry points, so no module is loaded twice. */
+/** Whether the program at `url` is `quorate`, an example or the broker's document service. They import only entry points, so no module is loaded twice. */
 export function usesBundles(url: string): boolean {
-  return /\/packages\/server\/src\/bin\.ts$|\/examples\/[^/]+\/(?!test\/)/.test(url)
+  return /\/packages\/server\/src\/bin\.ts$|\/examples\/[^/]+\/(?!test\/)|\/shards\/documents\/src\//.test(
+    url,
+  )
 }

@@ -1,0 +1,46 @@
+import { defineController } from '@quorate/controller'
+import { Again, command, refuse, table } from '@quorate/store'
+import { z } from 'zod'
+
+export const sessionTimeoutMs = 4_000
+/** A write needs this many replicas in the ISR. */
+const minInSync = 2
+
+/** Short, because a test waits for it. It must exceed the pauses of a busy machine. */
+const replaceAfterMs = 10_000
+
+const controller = defineController({ sessionTimeoutMs, balancer: { replaceAfterMs } })
+
+/** An index is a topic with these settings, and its shards are the partitions. */
+const indexes = table(
+  200,
+  {
+    name: z.string(),
+    shards: z.int().min(1),
+    /** A request to a follower fails after this time. */
+    maxLagMs: z.int().min(1).default(2_000),
+    /** The pause after each batch of a copy. */
+    copyPauseMs: z.int().min(0).default(0),
+  },
+  { key: 'name' },
+)
+
+const createIndex = command(
+  { ...controller.createTopics.uses, indexes },
+  { ...indexes.fields, replicas: z.int().min(minInSync) },
+  (tx, { replicas, ...index }) => {
+    const configs = [{ name: 'min.insync.replicas', value: String(minInSync) }]
+    const topic = { name: index.name, numPartitions: index.shards, replicationFactor: replicas, configs }
+    const created = controller.createTopics(tx, { topics: [topic] })
+    if (created instanceof Again) throw new Error('one topic never takes several steps')
+    for (const result of created.topics) if ('error' in result) return refuse(result.error, result)
+    tx.indexes.set(index)
+    return undefined
+  },
+)
+
+export const metadata = { ...controller, indexes, createIndex }
+export type Metadata = typeof metadata
+
+const addresses = process.env['CONTROLLERS'] ?? '127.0.0.1:7601,127.0.0.1:7602,127.0.0.1:7603'
+export const peers = Object.fromEntries(addresses.split(',').map((address, index) => [index + 1, address]))
