@@ -163,6 +163,14 @@ export class Counters {
     return this.servers.get(id)!.read(this.partitions[shard]!, () => this.valueOn(id, shard))
   }
 
+  /** A read without the controller: a write that changes nothing. */
+  readThroughFollowers(id: number, shard = 0) {
+    return this.servers.get(id)!.write(this.partitions[shard]!, {
+      apply: () => this.valueOn(id, shard),
+      send: (follower) => this.#send(id, follower, 'confirm', (own) => own),
+    })
+  }
+
   valueOn(id: number, shard = 0) {
     return this.disks.get(id)!.counters.get(shard) ?? ''
   }

@@ -39,6 +39,11 @@ export const duties: Record<string, Edit> = {
     '(topic ? offline.of(topic.topicId) : offline.total) === 0',
     'true',
   ],
+  'let the followers confirm a read': [
+    application,
+    "this.#send(id, follower, 'confirm', (own) => own)",
+    'Promise.resolve()',
+  ],
   'copy atomically': [application, "'probe', (own) => own", "'probe', () => ''"],
   'make a follower equal': [
     application,

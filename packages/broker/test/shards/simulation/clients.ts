@@ -11,12 +11,15 @@ export class Clients {
   onlyRead: number | undefined
   readonly #run: Run
   readonly #risk: Risk
+  /** Whether the reads of this seed take no barrier. */
+  readonly #readsThroughFollowers: boolean
   #marks = 0x100
   #pausedUntilMs = 0
 
   constructor(run: Run, risk: Risk) {
     this.#run = run
     this.#risk = risk
+    this.#readsThroughFollowers = run.random.chance(0.3)
     this.confirmed = run.system.partitions.map(() => '')
     this.#tick()
   }
@@ -30,9 +33,11 @@ export class Clients {
     const { system } = this.#run
     const { confirmed } = this
     const before = confirmed[shard]!
+    const read = (): Promise<string> =>
+      this.#readsThroughFollowers ? system.readThroughFollowers(machine, shard) : system.read(machine, shard)
     const value = await (writes
       ? system.increment(machine, String.fromCodePoint(this.#marks++), shard)
-      : system.read(machine, shard))
+      : read())
     assert(
       value.startsWith(before),
       `server ${machine} ${writes ? 'has lost an acknowledged write' : 'returned a stale value'}`,
