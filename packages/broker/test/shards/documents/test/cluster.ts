@@ -8,7 +8,7 @@ import { promisify } from 'node:util'
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { openStore } from '@quorate/store'
-import { eventually, until } from '@quorate/testkit'
+import { childNodeOptions, eventually, until } from '@quorate/testkit'
 import type { Test } from 'tap'
 import { metadata } from '../src/metadata.ts'
 
@@ -22,7 +22,10 @@ export async function openCluster(
 ) {
   const execArgv = ['--import', join(import.meta.dirname, 'isolation.ts')]
   const controllers = await Array.fromAsync(voters, () => freeAddress())
-  const place = { cwd: t.testdir(), env: { ...process.env, CONTROLLERS: controllers.join() } }
+  const place = {
+    cwd: t.testdir(),
+    env: { ...process.env, NODE_OPTIONS: childNodeOptions, CONTROLLERS: controllers.join() },
+  }
   const children = new Map<number, ChildProcess>()
   const addresses = new Map<number, string>()
   const lines: string[] = []
