@@ -1048,6 +1048,43 @@ importers:
         specifier: 'catalog:'
         version: 1.66.1
 
+  packages/shards:
+    dependencies:
+      '@quorate/base':
+        specifier: workspace:^
+        version: link:../base
+      '@quorate/broker':
+        specifier: workspace:^
+        version: link:../broker
+      '@quorate/controller':
+        specifier: workspace:^
+        version: link:../controller
+      '@quorate/log':
+        specifier: workspace:^
+        version: link:../log
+      '@quorate/store':
+        specifier: workspace:^
+        version: link:../store
+      '@quorate/transport':
+        specifier: workspace:^
+        version: link:../transport
+      '@quorate/transport-tcp':
+        specifier: workspace:^
+        version: link:../transport-tcp
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.6
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
+      '@quorate/transport-memory':
+        specifier: workspace:^
+        version: link:../transport-memory
+
   packages/sim:
     dependencies:
       '@quorate/base':
@@ -1296,6 +1333,9 @@ importers:
       '@quorate/server':
         specifier: workspace:^
         version: link:../packages/server
+      '@quorate/shards':
+        specifier: workspace:^
+        version: link:../packages/shards
       '@quorate/store':
         specifier: workspace:^
         version: link:../packages/store

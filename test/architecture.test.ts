@@ -25,6 +25,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   'kafka-protocol': ['base'],
   kafka: ['broker', 'kafka-protocol', 'controller', 'store', 'transport-tcp', 'transport', 'base'],
   broker: ['kafka-protocol', 'log', 'controller', 'store', 'transport', 'base'],
+  shards: ['broker', 'controller', 'store', 'transport-tcp', 'transport', 'log', 'base'],
   console: ['monitor', 'broker', 'kafka-protocol', 'controller', 'store', 'transport', 'base'],
   server: [
     'console',
@@ -77,6 +78,7 @@ const libraries: Readonly<Record<string, readonly string[]>> = {
   'kafka-protocol': ['@node-rs/crc32', 'lz4-napi', 'snappy'],
   kafka: ['re2js', 'zod'],
   console: ['zod'],
+  shards: ['msgpackr', 'zod'],
   sim: ['commander', 'msgpackr', 'zod'],
 }
 
@@ -261,6 +263,20 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'shard-server.ts',
     'internal.ts',
     'delta-applier-entry.ts',
+    'index.ts',
+  ],
+  'shards/src': [
+    'errors.ts',
+    'storage.ts',
+    'metrics.ts',
+    'limits.ts',
+    'format',
+    'protocol',
+    'replica',
+    'leader',
+    'server',
+    'client',
+    'conformance',
     'index.ts',
   ],
   'controller/src': [

@@ -6,3 +6,6 @@
 export type { ListenerFetch, PartitionFeed, Watched } from './replicas/listener-fetch.ts'
 export { replicaProducers } from './replicas/replica-producers.ts'
 export { inspectPartitionLog } from './storage/inspect-log.ts'
+export { errorMessage } from './errors.ts'
+export { forEach, Serial } from './serial.ts'
+export type { PartitionName } from './delta-applier/local-partitions.ts'

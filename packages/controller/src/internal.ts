@@ -14,6 +14,7 @@ export {
   logComparison,
   uncleanEpochs,
 } from './state/comparison.ts'
+export { emptyOf } from './state/emptiness.ts'
 export { isrConfirmation } from './state/isr-confirmation.ts'
 export { isBelowMinimum } from './state/minimum-isr.ts'
 export { balancerStatus, drainedBrokers, ownMoves } from './state/balancer-rows.ts'

@@ -10,6 +10,7 @@ import { migrated, openNode, openOrdering } from './open-node.ts'
 import { parseStoreOptions, resetsOnRestore, type StoreOptions } from './options.ts'
 import { hasRecoveryMarker, openRecovered } from './recovery-marker.ts'
 import { warnIfHalfSecured } from './security-warnings.ts'
+import { recordSecurity } from './store-security.ts'
 
 /**
  * Opens a store: on one disk, as a member of a quorum, or on a log backend such as PostgreSQL.
@@ -47,7 +48,9 @@ export async function openStore<D extends Definition>(
       valid.logger.warn({ code: 'STORE_TABLE_DAMAGED', err }, (err as Error).message)
       return attempt()
     })
-  return resetsOnRestore(valid)
+  const store = resetsOnRestore(valid)
     ? resettingStore(await openSuccession({ open, path, logger: valid.logger }))
-    : open()
+    : await open()
+  recordSecurity(store, valid)
+  return store
 }

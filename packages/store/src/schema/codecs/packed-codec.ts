@@ -65,6 +65,16 @@ export function packedCodec(kind: string, depth = 0): Codec {
   }
 }
 
+/** Serializes one storable value outside a row. @throws ValueError */
+export function packValue(value: unknown): Uint8Array {
+  return new Uint8Array(pack(value, 0, 'other'))
+}
+
+/** The inverse of {@link packValue}. The result is frozen. @throws UnreadableBytesError */
+export function unpackValue(bytes: Uint8Array): unknown {
+  return fromWire(unpack(bytes).wire, 0, 'other')
+}
+
 /** Whether a packed value comes next. */
 export function isAtPacked(from: ByteReader): boolean {
   return from.extensionType === packedExtension

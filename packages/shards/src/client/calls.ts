@@ -1,0 +1,133 @@
+import { backoffMs, type Clock, errorCode, type Logger, raceSignal, type Random, sleep } from '@quorate/base'
+import { within } from '@quorate/base/internal'
+import { errorMessage } from '@quorate/broker/internal'
+import { type Api, isOutcomeUnknown } from '@quorate/transport'
+import { ShardError, type ShardErrorCode } from '../errors.ts'
+import type { ShardAddress } from '../protocol/client-apis.ts'
+import type { Connections } from '../protocol/connections.ts'
+import type { Route, Routes, ShardName } from './routes.ts'
+
+/** Options of one call. */
+export interface ShardCallOptions {
+  /** Ends the wait. A write that has been sent may survive. */
+  readonly signal?: AbortSignal | undefined
+}
+
+export interface CallPorts {
+  readonly connections: Connections
+  readonly routes: Routes
+  readonly timeoutMs: number
+  readonly clock: Clock
+  readonly random: Random
+  readonly logger: Logger
+}
+
+interface Sending extends ShardCallOptions {
+  /** A second execution would be harmless. */
+  readonly isRepeatable: boolean
+  /** @default the shard's present leader */
+  readonly route?: Route | undefined
+}
+
+const backoff = { minMs: 10, maxMs: 250 }
+/** After this wait for a response, the client checks whether the leader has changed. */
+const patienceMs = 1_000
+const late = Symbol('late')
+
+/** Errors of the RPC layer that another attempt would not cure. */
+const finalCodes: Readonly<Record<string, ShardErrorCode>> = {
+  RPC_CLOSED: 'SHARD_CLOSED',
+  RPC_LOGIN_FAILED: 'SHARD_NOT_AUTHORIZED',
+  RPC_NOT_AUTHENTICATED: 'SHARD_NOT_AUTHORIZED',
+  RPC_NOT_AUTHORIZED: 'SHARD_NOT_AUTHORIZED',
+  TRANSPORT_UNTRUSTED: 'SHARD_NOT_AUTHORIZED',
+  TRANSPORT_FRAME_TOO_LARGE: 'SHARD_INPUT_TOO_LARGE',
+}
+
+/** Sends requests to leaders, and repeats what is safe to repeat. */
+export class Calls {
+  readonly #ports: CallPorts
+
+  constructor(ports: CallPorts) {
+    this.#ports = ports
+  }
+
+  /** @returns the response, and the route on which it has come */
+  send<Request, Response>(
+    name: ShardName,
+    api: Api<Request, Response>,
+    body: Omit<Request, keyof ShardAddress>,
+    { isRepeatable, route: fixed, signal }: Sending,
+  ): Promise<{ readonly response: Response; readonly route: Route }> {
+    const { routes, connections, clock } = this.#ports
+    return this.retry(signal, async (deadlineMs) => {
+      const found = fixed ?? routes.to(name)
+      const route = found instanceof Promise ? await raceSignal(found, signal) : found
+      const timeoutMs = deadlineMs - clock.now()
+      if (timeoutMs <= 0) throw new ShardError('SHARD_UNAVAILABLE', 'finding the leader has taken too long')
+      const leader = connections.to(route.address)
+      try {
+        const request = { ...body, ...route.shard } as Request
+        const pending = leader.request(api, request, { timeoutMs, ...(signal && { signal }) })
+        return { response: await this.#watched(pending, route, isRepeatable && !fixed), route }
+      } catch (cause) {
+        signal?.throwIfAborted()
+        const code = errorCode(cause)
+        if (code !== 'SHARD_BUSY' && (code === 'SHARD_OUTCOME_UNKNOWN' || finalOf(cause) === undefined))
+          routes.forget(route)
+        if (isRepeatable || !isOutcomeUnknown(cause)) throw cause
+        throw new ShardError(
+          'SHARD_OUTCOME_UNKNOWN',
+          `the write may or may not survive: ${errorMessage(cause)}`,
+          { cause },
+        )
+      }
+    })
+  }
+
+  /** Repeats `attempt` until it succeeds, fails for good, or the call's time is over. */
+  async retry<Result>(
+    signal: AbortSignal | undefined,
+    attempt: (deadlineMs: number) => Promise<Result>,
+  ): Promise<Result> {
+    const { clock, random, logger, timeoutMs } = this.#ports
+    const deadlineMs = clock.now() + timeoutMs
+    for (let attempts = 0; ; attempts++) {
+      try {
+        signal?.throwIfAborted()
+        return await attempt(deadlineMs)
+      } catch (cause) {
+        signal?.throwIfAborted()
+        const final = finalOf(cause)
+        if (final !== undefined) throw final
+        const waitMs = backoffMs(attempts, random, backoff)
+        // An attempt with almost no time left would turn a certain outcome into an unknown one.
+        if (clock.now() + waitMs + Math.min(patienceMs, timeoutMs / 10) >= deadlineMs) {
+          const message = `no leader has served the request within ${timeoutMs} ms, and nothing was written: ${errorMessage(cause)}`
+          throw new ShardError('SHARD_UNAVAILABLE', message, { cause })
+        }
+        logger.debug({ err: cause }, 'a request to a shard has failed, and is repeated')
+        await sleep(clock, waitMs, signal)
+      }
+    }
+  }
+
+  /** A write keeps waiting for a deposed leader, which alone knows its outcome. Later requests take the new route. */
+  async #watched<Response>(pending: Promise<Response>, route: Route, mayLeave: boolean): Promise<Response> {
+    for (;;) {
+      const response = await within(this.#ports.clock, patienceMs, pending, late)
+      if (response !== late) return response
+      if (mayLeave && route.hasMoved) throw new ShardError('SHARD_UNAVAILABLE', 'the leader has changed')
+      this.#ports.routes.check(route)
+    }
+  }
+}
+
+/** Undefined if another attempt may succeed. */
+function finalOf(cause: unknown): ShardError | undefined {
+  const code = errorCode(cause) ?? ''
+  if (code === 'SHARD_BUSY' || code === 'SHARD_UNAVAILABLE') return undefined
+  if (cause instanceof ShardError) return cause
+  const final = code.startsWith('SHARD_') ? (code as ShardErrorCode) : finalCodes[code]
+  return final && new ShardError(final, errorMessage(cause), { cause })
+}

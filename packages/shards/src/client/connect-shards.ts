@@ -1,0 +1,175 @@
+import {
+  checkedOptions,
+  type Clock,
+  fields,
+  integer,
+  list,
+  type Logger,
+  loggerOption,
+  number,
+  onlyFields,
+  raceSignal,
+  type Random,
+  text,
+  withDefault,
+} from '@quorate/base'
+import { errorMessage } from '@quorate/broker/internal'
+import { packValue, unpackValue } from '@quorate/store/internal'
+import type { Address, LoginCredentials, Transport } from '@quorate/transport'
+import { tcp } from '@quorate/transport-tcp'
+import { ShardError } from '../errors.ts'
+import { limitsOf } from '../limits.ts'
+import { readApi, writeApi } from '../protocol/client-apis.ts'
+import { Connections } from '../protocol/connections.ts'
+import { portChecks } from '../server/options.ts'
+import { exportShard, importShard } from './backups.ts'
+import { Calls, type ShardCallOptions } from './calls.ts'
+import { Routes, type ShardName } from './routes.ts'
+
+/** Options of {@link connectShards}. */
+export interface ConnectShardsOptions {
+  /** The addresses of some shard servers. They name the leaders, which the client must also reach. */
+  readonly peers: readonly Address[]
+  /** @default TCP */
+  readonly transport?: Transport
+  /** The client's login, such as `scramLogin`. @default anonymous, or the subject of its certificate */
+  readonly credentials?: LoginCredentials
+  /** Milliseconds for one call with its retries, or for one piece of an export or import. @default 30_000 */
+  readonly timeoutMs?: number
+  /** Receives each retry at `debug`. @default none */
+  readonly logger?: Logger
+  /** @default systemClock */
+  readonly clock?: Clock
+  /** @default systemRandom */
+  readonly random?: Random
+}
+
+/**
+ * Calls the leaders of shards. It retries reads, and writes that were certainly not written. Concurrent calls have no order.
+ *
+ * Changes, queries and results may hold what a store's rows may: JSON's values, `undefined`, `bigint`, `Uint8Array`, `Date`, `Map` and `Set`.
+ * Results are frozen. Each method may throw SHARD_NOT_FOUND, SHARD_NOT_AUTHORIZED, SHARD_UNAVAILABLE or SHARD_CLOSED, and nothing is then
+ * written. It throws a TypeError for an invalid name.
+ */
+export interface ShardClient<
+  Change = unknown,
+  Result = unknown,
+  Query = unknown,
+  Answer = unknown,
+> extends AsyncDisposable {
+  /**
+   * Applies a change of up to about 1 MiB once, and resolves with its result when every replica of the ISR has stored it.
+   *
+   * @throws SHARD_INPUT_INVALID, SHARD_INPUT_TOO_LARGE or SHARD_STORAGE_FAILED, and nothing is written; SHARD_OUTCOME_UNKNOWN or the
+   *   signal's reason, and the write may survive; SHARD_RESULT_INVALID, and it is written
+   */
+  write(shard: ShardName, change: Change, options?: ShardCallOptions): Promise<Result>
+  /**
+   * Runs a linearizable query, with a result of up to 8 MiB.
+   *
+   * @throws SHARD_INPUT_INVALID, SHARD_INPUT_TOO_LARGE, SHARD_STORAGE_FAILED, SHARD_RESULT_INVALID, the signal's reason
+   */
+  read(shard: ShardName, query: Query, options?: ShardCallOptions): Promise<Answer>
+  /** The number of a topic's shards. Each call asks a server. */
+  count(topicName: string, options?: ShardCallOptions): Promise<number>
+  /**
+   * Yields the bytes of a snapshot that has every write that was acknowledged before the iteration began. Writes continue meanwhile.
+   * The server drops an export that is not read for a minute.
+   *
+   * @throws SHARD_TRANSFER_LOST, SHARD_STORAGE_FAILED, the signal's reason
+   */
+  export(shard: ShardName, options?: ShardCallOptions): AsyncIterable<Uint8Array>
+  /**
+   * Installs an export on all replicas of a shard that has never been written, as one write. The shard may be in another cluster.
+   *
+   * @param source - the bytes of `export`, in chunks of any size
+   * @throws SHARD_NOT_EMPTY, SHARD_SNAPSHOT_INVALID, SHARD_REVISION_UNSUPPORTED, SHARD_TRANSFER_LOST, SHARD_STORAGE_FAILED or the
+   *   source's error, and nothing is written; SHARD_OUTCOME_UNKNOWN or the signal's reason, and all of it may survive
+   */
+  import(
+    shard: ShardName,
+    source: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+    options?: ShardCallOptions,
+  ): Promise<void>
+  /** Closes the connections. Pending calls reject with SHARD_CLOSED or SHARD_OUTCOME_UNKNOWN. Idempotent. */
+  close(): Promise<void>
+}
+
+const optionsCheck = onlyFields({
+  peers: list(text(4_096), { min: 1, max: 1_024 }),
+  timeoutMs: withDefault(number({ above: 0, max: 2 ** 31 - 1 }), 30_000),
+  logger: loggerOption,
+  ...portChecks,
+})
+const nameCheck = fields({ topicName: text(249), partitionId: integer(0) })
+
+/**
+ * Creates a client of the servers that `serveShards` has started. It connects on the first call. The type arguments are those of the
+ * servers' `ShardStorage`.
+ *
+ * @throws TypeError for invalid options
+ */
+export function connectShards<Change = unknown, Result = unknown, Query = unknown, Answer = unknown>(
+  options: ConnectShardsOptions,
+): ShardClient<Change, Result, Query, Answer> {
+  const { peers, timeoutMs, credentials, clock, random, logger, ...rest } = checkedOptions(
+    'connectShards',
+    optionsCheck,
+    options,
+  )
+  const transport = rest.transport ?? tcp({ clock, logger })
+  const { inputBytes, pieceBytes } = limitsOf(transport)
+  const connections = new Connections({
+    transport,
+    clock,
+    random,
+    logger,
+    ...(credentials && { credentials }),
+  })
+  const routes = new Routes(connections, peers)
+  const callPorts = { connections, routes, timeoutMs, clock, random, logger }
+  const calls = new Calls(callPorts)
+  const ports = { ...callPorts, calls, pieceBytes }
+  const call = async <Value>(
+    kind: 'read' | 'write',
+    shard: ShardName,
+    input: unknown,
+    signal?: AbortSignal,
+  ): Promise<Value> => {
+    const name = checkedOptions(kind, nameCheck, shard)
+    const isRepeatable = kind === 'read'
+    const body = { bytes: packInput(input, inputBytes) }
+    const { response } = await calls.send(name, isRepeatable ? readApi : writeApi, body, {
+      isRepeatable,
+      signal,
+    })
+    return unpackValue(response) as Value
+  }
+  return {
+    write: (shard, change, how) => call('write', shard, change, how?.signal),
+    read: (shard, query, how) => call('read', shard, query, how?.signal),
+    async count(topicName, { signal } = {}) {
+      const name = checkedOptions('count', nameCheck, { topicName, partitionId: 0 })
+      return (await calls.retry(signal, () => raceSignal(routes.locate(name), signal))).count
+    },
+    export: (shard, how = {}) => exportShard(checkedOptions('export', nameCheck, shard), how, ports),
+    import: async (shard, source, how = {}) =>
+      importShard(checkedOptions('import', nameCheck, shard), source, how, ports),
+    close: () => connections.close(),
+    [Symbol.asyncDispose]: () => connections.close(),
+  }
+}
+
+function packInput(input: unknown, maxBytes: number): Uint8Array {
+  let bytes: Uint8Array
+  try {
+    bytes = packValue(input)
+  } catch (cause) {
+    throw new ShardError('SHARD_INPUT_INVALID', `the input cannot be sent: ${errorMessage(cause)}`, { cause })
+  }
+  if (bytes.length <= maxBytes) return bytes
+  throw new ShardError(
+    'SHARD_INPUT_TOO_LARGE',
+    `the input has ${bytes.length} bytes, and the limit is ${maxBytes}`,
+  )
+}

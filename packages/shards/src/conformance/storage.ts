@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict'
+import { sleep, systemClock } from '@quorate/base'
+import { keyOf } from '../format/keys.ts'
+import type { ShardStorage } from '../storage.ts'
+import { Subject, versionOf } from './subject.ts'
+
+/** Options of {@link storageConformance}. */
+export interface StorageConformanceOptions<Change = unknown, Query = unknown> {
+  /** Registers a test with the runner. It fails if the function rejects. */
+  readonly test: (name: string, run: () => Promise<void>) => unknown
+  /** Returns an empty storage, once for each test. */
+  readonly create: () => ShardStorage<Change, unknown, Query> | Promise<ShardStorage<Change, unknown, Query>>
+  /** Samples of every kind of change, as the schema outputs them; at least two. The suite applies them in this order. */
+  readonly changes: readonly Change[]
+  /** Queries whose results show everything that those changes do. */
+  readonly queries: readonly Query[]
+  /** The revision of the changes. @default 1 */
+  readonly revision?: number
+}
+
+/** The first is a prefix of the second. */
+const [one, other] = [1, 10].map((partitionId) =>
+  keyOf({ topicId: '-AbC_0123456789abcdefg', partitionId }),
+) as [string, string]
+
+/** A replica with every change, and its snapshot. */
+async function filled(subject: Subject, key: string) {
+  const replica = await subject.open(key)
+  await subject.apply(replica, subject.changes, versionOf(1))
+  return {
+    replica,
+    state: await subject.state(replica),
+    chunks: await (await subject.snapshot(replica)).rest(),
+  }
+}
+
+const scenarios: Readonly<Record<string, (subject: Subject) => Promise<void>>> = {
+  async 'the queries show the changes'(subject) {
+    const empty = await subject.state(await subject.open(one))
+    assert.notDeepEqual((await filled(subject, one)).state.answers, empty.answers)
+  },
+  async 'open creates what list returns, also before the first change'(subject) {
+    const listed = async (): Promise<string[]> =>
+      (await subject.storage.list()).filter((key) => key === one || key === other).toSorted()
+    assert.deepEqual(await listed(), [])
+    assert.equal((await subject.state(await subject.open(one))).version, undefined)
+    assert.deepEqual(await listed(), [one])
+    await filled(subject, other)
+    await subject.close()
+    assert.deepEqual(await listed(), [one, other])
+  },
+  async 'a replica keeps its data and its version, also a large one and one without changes'(subject) {
+    const { state } = await filled(subject, one)
+    assert.deepEqual(state.version, versionOf(1))
+    assert.deepEqual(await subject.state(await subject.open(one)), state)
+    const version = versionOf(2, 1_048_576)
+    await subject.apply(await subject.open(one), [], version)
+    assert.deepEqual(await subject.state(await subject.open(one)), { ...state, version })
+  },
+  async 'two replicas give the same results, at other times and in other groups'(subject) {
+    const first = await subject.open(one)
+    const results = await subject.apply(first, subject.changes, versionOf(1))
+    await sleep(systemClock, 5)
+    const singles: unknown[] = []
+    for (const [index, change] of subject.changes.entries()) {
+      const version = versionOf(subject.changes.length - index)
+      singles.push(...(await subject.apply(await subject.open(other), [change], version)))
+    }
+    assert.deepEqual(singles, results)
+    assert.deepEqual(await subject.state(await subject.open(other)), await subject.state(first))
+  },
+  async 'remove deletes one replica, and accepts a missing one'(subject) {
+    const empty = await subject.state(await subject.open(one))
+    const kept = await filled(subject, other)
+    assert.deepEqual(await subject.state(await subject.open(one)), empty, 'replicas must not share data')
+    await filled(subject, one)
+    await subject.close(one)
+    for (const key of [one, one]) await subject.storage.remove(key)
+    assert.ok(!(await subject.storage.list()).includes(one))
+    assert.deepEqual(await subject.state(await subject.open(one)), empty)
+    assert.deepEqual(await subject.state(kept.replica), kept.state)
+  },
+  async 'a snapshot ignores later changes, also beside another snapshot'(subject) {
+    const source = await subject.open(one)
+    const half = Math.floor(subject.changes.length / 2)
+    const taken = []
+    for (const [index, changes] of [
+      [],
+      subject.changes.slice(0, half),
+      subject.changes.slice(half),
+    ].entries()) {
+      await subject.apply(source, changes, versionOf(index))
+      taken.push({ state: await subject.state(source), snapshot: await subject.snapshot(source) })
+    }
+    await (await subject.snapshot(source)).abandon()
+    // The newest comes first, so that each installation must also remove data.
+    const sink = await subject.open(other)
+    for (const { state, snapshot } of taken.toReversed()) {
+      assert.deepEqual(snapshot.version, state.version)
+      await (await subject.stage(sink, snapshot.version!, await snapshot.rest())).commit()
+      assert.deepEqual(await subject.state(sink), state)
+    }
+  },
+  async 'a snapshot of an empty replica empties another'(subject) {
+    const source = await subject.open(one)
+    const { replica } = await filled(subject, other)
+    await (await subject.stage(replica, versionOf(2), await (await subject.snapshot(source)).rest())).commit()
+    assert.deepEqual(await subject.state(replica), {
+      ...(await subject.state(source)),
+      version: versionOf(2),
+    })
+  },
+  async 'an installation stores the given version, and the replica then continues like its source'(subject) {
+    const source = await filled(subject, one)
+    const sink = await subject.open(other)
+    await (await subject.stage(sink, versionOf(2), source.chunks)).commit()
+    assert.deepEqual(await subject.state(sink), { ...source.state, version: versionOf(2) })
+    const again = (replica: typeof sink): Promise<unknown[]> =>
+      subject.apply(replica, subject.changes, versionOf(3))
+    assert.deepEqual(await again(sink), await again(source.replica))
+    assert.deepEqual(await subject.state(await subject.open(other)), await subject.state(source.replica))
+  },
+  async 'an installation changes nothing before its commit, and leaves nothing after an abort'(subject) {
+    const { chunks } = await filled(subject, one)
+    const sink = await subject.open(other)
+    const empty = await subject.state(sink)
+    const emptyChunks = await (await subject.snapshot(sink)).rest()
+    const installation = await subject.stage(sink, versionOf(2), chunks)
+    assert.deepEqual(await subject.state(sink), empty)
+    await subject.apply(sink, [], versionOf(1))
+    await installation.abort()
+    assert.deepEqual(await subject.state(sink), { ...empty, version: versionOf(1) })
+    await (await subject.stage(sink, versionOf(3), emptyChunks)).commit()
+    assert.deepEqual(await subject.state(await subject.open(other)), { ...empty, version: versionOf(3) })
+  },
+}
+
+/**
+ * Registers the tests of a storage. They cannot show that it is durable, or atomic in a crash.
+ *
+ * @throws TypeError without two changes and a query
+ */
+export function storageConformance<Change, Query>(options: StorageConformanceOptions<Change, Query>): void {
+  const { test, create, changes, queries, revision = 1 } = options
+  if (changes.length < 2 || queries.length === 0)
+    throw new TypeError('storageConformance: give at least two changes and one query')
+  for (const [name, scenario] of Object.entries(scenarios))
+    test(name, async () => {
+      const subject = new Subject((await create()) as ShardStorage, changes, queries, revision)
+      await scenario(subject).finally(() => subject.close())
+    })
+}

@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict'
+import { packValue, unpackValue } from '@quorate/store/internal'
+import type { ShardReplica, ShardSnapshot, ShardStorage } from '../storage.ts'
+
+/** What a value is after it has been sent, as the server passes and returns it. */
+const sent = (value: unknown): unknown => unpackValue(packValue(value))
+
+/** A version with every byte value, which a storage of text would change. */
+export function versionOf(number: number, length = 300): Uint8Array {
+  return Uint8Array.from({ length }, (_, index) => (index + number) % 256)
+}
+
+/** A storage under test, with the application's samples. */
+export class Subject {
+  readonly storage: ShardStorage
+  readonly changes: readonly unknown[]
+  readonly #queries: readonly unknown[]
+  readonly #revision: number
+  readonly #open = new Map<string, ShardReplica>()
+
+  constructor(
+    storage: ShardStorage,
+    changes: readonly unknown[],
+    queries: readonly unknown[],
+    revision: number,
+  ) {
+    this.storage = storage
+    this.changes = changes
+    this.#queries = queries
+    this.#revision = revision
+  }
+
+  /** Opens a replica, after closing it if it is open. */
+  async open(key: string): Promise<ShardReplica> {
+    await this.close(key)
+    const replica = await this.storage.open(key)
+    this.#open.set(key, replica)
+    return replica
+  }
+
+  /** Closes one replica, or all. */
+  async close(...keys: readonly string[]): Promise<void> {
+    for (const key of keys.length > 0 ? keys : [...this.#open.keys()]) {
+      const replica = this.#open.get(key)
+      this.#open.delete(key)
+      await replica?.close?.()
+    }
+  }
+
+  async apply(replica: ShardReplica, changes: readonly unknown[], version: Uint8Array): Promise<unknown[]> {
+    const results = await replica.apply(sent(changes) as unknown[], version.slice(), this.#revision)
+    if (results === undefined) return changes.map(() => undefined)
+    assert.equal(results.length, changes.length, 'apply must return one result for each change, or nothing')
+    return results.map(sent)
+  }
+
+  /** The replica's version, and its results for the queries. */
+  async state(replica: ShardReplica): Promise<{ version: Uint8Array | undefined; answers: unknown[] }> {
+    const answers: unknown[] = []
+    for (const query of this.#queries) answers.push(sent(await replica.query(sent(query))))
+    return { version: copyOf(await replica.version()), answers }
+  }
+
+  /** Reads the first chunk of a snapshot, as the server does before any other call. `rest` reads the others. */
+  async snapshot(replica: ShardReplica) {
+    const { version, chunks } = await replica.snapshot(this.#revision)
+    const iterator = copied(chunks)
+    const first = await iterator.next()
+    const rest = async (): Promise<Uint8Array[]> => {
+      const all = first.done === true ? [] : [first.value]
+      for await (const chunk of iterator) all.push(chunk)
+      return all
+    }
+    return { version: copyOf(version), rest, abandon: () => iterator.return(undefined) }
+  }
+
+  async stage(replica: ShardReplica, version: Uint8Array, chunks: readonly Uint8Array[]) {
+    const installation = await replica.install(version.slice(), this.#revision)
+    for (const chunk of chunks) await installation.write(chunk.slice())
+    return installation
+  }
+}
+
+function copyOf(version: Uint8Array | undefined): Uint8Array | undefined {
+  if (version === undefined || version === null) return undefined
+  assert.ok(version instanceof Uint8Array, 'a version must be a Uint8Array')
+  return new Uint8Array(version)
+}
+
+async function* copied(chunks: ShardSnapshot['chunks']): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) {
+    assert.ok(chunk instanceof Uint8Array, 'a chunk must be a Uint8Array')
+    yield new Uint8Array(chunk)
+  }
+}

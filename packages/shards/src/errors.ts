@@ -1,0 +1,38 @@
+import { RpcError } from '@quorate/transport'
+
+/** The codes of {@link ShardError}, and of this package's warnings. docs/reference/errors/shards.md explains each. */
+export type ShardErrorCode =
+  | 'SHARD_BUSY'
+  | 'SHARD_CLOSED'
+  | 'SHARD_INPUT_INVALID'
+  | 'SHARD_INPUT_TOO_LARGE'
+  | 'SHARD_LISTENER_OPEN'
+  | 'SHARD_LOCKED'
+  | 'SHARD_NOT_AUTHORIZED'
+  | 'SHARD_NOT_EMPTY'
+  | 'SHARD_NOT_FOUND'
+  | 'SHARD_OUTCOME_UNKNOWN'
+  | 'SHARD_RESULT_INVALID'
+  | 'SHARD_REVISION_UNSUPPORTED'
+  | 'SHARD_SNAPSHOT_INVALID'
+  | 'SHARD_STORAGE_FAILED'
+  | 'SHARD_STORAGE_MISMATCH'
+  | 'SHARD_TRANSFER_LOST'
+  | 'SHARD_UNAVAILABLE'
+  | 'SHARD_WRITES_OVERWRITTEN'
+
+/** An error of a shard's server or client. `code` is stable. */
+export class ShardError extends Error {
+  override readonly name = 'ShardError'
+  readonly code: ShardErrorCode
+
+  constructor(code: ShardErrorCode, message: string, options?: ErrorOptions) {
+    super(message, options)
+    this.code = code
+  }
+}
+
+/** The form in which a {@link ShardError} reaches the caller of a handler. */
+export function refusalOf({ code, message }: Pick<ShardError, 'code' | 'message'>): RpcError {
+  return new RpcError(code, message, {}, { retriable: code === 'SHARD_BUSY' || code === 'SHARD_UNAVAILABLE' })
+}

@@ -1,0 +1,12 @@
+import type { PartitionName } from '@quorate/broker/internal'
+
+/** The key of a replica in the storage. A topic's id is never reused, although its name can be. */
+export function keyOf({ topicId, partitionId }: PartitionName): string {
+  return `shard-${topicId}-${partitionId}`
+}
+
+/** Undefined for a key that {@link keyOf} has not made. */
+export function partitionOfKey(key: string): PartitionName | undefined {
+  const [, topicId, partitionId] = /^shard-([\w-]{22})-(0|[1-9]\d{0,9})$/.exec(key) ?? []
+  return topicId === undefined ? undefined : { topicId, partitionId: Number(partitionId) }
+}

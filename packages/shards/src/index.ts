@@ -1,0 +1,18 @@
+/**
+ * A replicated state machine for each shard. The application supplies the storage of one replica.
+ *
+ * @packageDocumentation
+ */
+export type { ShardCallOptions } from './client/calls.ts'
+export { connectShards } from './client/connect-shards.ts'
+export type { ConnectShardsOptions, ShardClient } from './client/connect-shards.ts'
+export type { ShardName } from './client/routes.ts'
+export { ShardError } from './errors.ts'
+export type { ShardErrorCode } from './errors.ts'
+export { compareVersions } from './format/version.ts'
+export { shardMetrics } from './metrics.ts'
+export type { ShardMetrics } from './metrics.ts'
+export type { ServeShardsOptions } from './server/options.ts'
+export { serveShards } from './server/serve-shards.ts'
+export type { ShardService } from './server/serve-shards.ts'
+export type { ShardInstallation, ShardReplica, ShardSnapshot, ShardStorage } from './storage.ts'

@@ -1,0 +1,89 @@
+/** Brings one replica to the position of another. Either may be the local one. */
+import { errorCode } from '@quorate/base'
+import { comparePositions, isSame, type Position } from '../format/position.ts'
+import { Pace } from '../protocol/pace.ts'
+import type { ReplicaEnd } from '../protocol/replication-apis.ts'
+import type { ReplicaPorts } from '../replica/replica.ts'
+
+/** A slow step continues at its receiver, and its repetition gets its response. Ten minutes of them end the attempt. */
+const maxAttempts = 20
+/** So few groups are sent while the writes pause. */
+const fewGroups = 8
+
+/** Moves a sink from the position `at` towards its source. */
+export class CatchUp {
+  at: Position
+  readonly #source: ReplicaEnd
+  readonly #sink: ReplicaEnd
+  readonly #ports: ReplicaPorts
+  readonly #pace: Pace
+
+  constructor(source: ReplicaEnd, sink: ReplicaEnd, at: Position, ports: ReplicaPorts) {
+    this.at = at
+    this.#source = source
+    this.#sink = sink
+    this.#ports = ports
+    this.#pace = new Pace(ports.clock, ports.limits.pieceBytes)
+  }
+
+  /**
+   * Sends recent groups, until the sink has a position that the source had during this call.
+   *
+   * @returns their number, or `undefined` if the source has none that follows the sink's position
+   */
+  async groups(): Promise<number | undefined> {
+    for (let count = 0; ;) {
+      const previous = this.at
+      const { groups, position } = await this.#pace.next(async (maxBytes) => {
+        const found = await this.#source('groups', { after: previous, maxBytes })
+        if (found.groups.length > 0) this.at = await this.#sink('append', { previous, groups: found.groups })
+        return { ...found, bytes: { length: found.groups.reduce((sum, { length }) => sum + length, 0) } }
+      })
+      count += groups.length
+      if (isSame(this.at, position)) return count
+      if (comparePositions(this.at, previous) <= 0) return undefined
+    }
+  }
+
+  /** Like `groups`. @throws if the source has dropped them */
+  async remainingGroups(): Promise<number> {
+    const count = await this.groups()
+    if (count !== undefined) return count
+    throw new Error(
+      'the groups that the replica needs have left the memory: its snapshot or its disk is too slow for the rate of writes',
+    )
+  }
+
+  /** Repeats `remainingGroups` while that shrinks what a pause of the writes would have to send. */
+  async untilClose(): Promise<void> {
+    for (let before = Infinity; ;) {
+      const count = await this.remainingGroups()
+      if (count <= fewGroups || count >= before) return
+      before = count
+    }
+  }
+
+  async snapshot(stream: string): Promise<void> {
+    for (let index = 0, isLast = false; !isLast; index++) {
+      const piece = await this.#pace.next(async (maxBytes) => {
+        const taken = await this.#patiently(() => this.#source('take', { stream, index, maxBytes }))
+        this.at = await this.#patiently(() =>
+          this.#sink('put', { stream, index, ...taken, importedIn: null }),
+        )
+        return taken
+      })
+      isLast = piece.isLast
+    }
+  }
+
+  async #patiently<Response>(step: () => Promise<Response>): Promise<Response> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await step()
+      } catch (err) {
+        if (errorCode(err) !== 'RPC_TIMEOUT' || attempt === maxAttempts) throw err
+        this.#ports.logger.info({ err }, 'a step of a snapshot is slow, and is requested again')
+      }
+    }
+  }
+}

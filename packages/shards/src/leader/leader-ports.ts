@@ -1,0 +1,31 @@
+import { errorCode } from '@quorate/base'
+import type { ShardFollower, ShardServer } from '@quorate/broker'
+import { errorMessage, type PartitionName } from '@quorate/broker/internal'
+import { ShardError } from '../errors.ts'
+import type { Term } from '../format/position.ts'
+import type { ReplicaEnd } from '../protocol/replication-apis.ts'
+import type { ReplicaPorts } from '../replica/replica.ts'
+
+/** What all leaders of a server share. */
+export interface LeaderPorts extends ReplicaPorts {
+  readonly server: () => Pick<ShardServer, 'read' | 'write'>
+  /** It is the leader's own term only in a callback of the shard server, before that callback's first `await`. */
+  readonly termOf: (partition: PartitionName) => Term
+  readonly isInSync: (follower: ShardFollower) => boolean
+  readonly remote: (follower: ShardFollower) => ReplicaEnd
+  /** The bytes of the waiting requests of all shards, and of their results. */
+  readonly waiting: { bytes: number }
+}
+
+/** For an error after which nothing is written, and another attempt may succeed. */
+export function unavailable(cause: unknown): ShardError {
+  const code = errorCode(cause) === 'BROKER_SHARD_BUSY' ? 'SHARD_BUSY' : 'SHARD_UNAVAILABLE'
+  return new ShardError(code, errorMessage(cause), { cause })
+}
+
+export function outcomeUnknown(cause: unknown): ShardError {
+  const reason = errorMessage(cause)
+  const message =
+    errorCode(cause) === 'BROKER_OUTCOME_UNKNOWN' ? reason : `the write may or may not survive: ${reason}`
+  return new ShardError('SHARD_OUTCOME_UNKNOWN', message, { cause })
+}

@@ -1,0 +1,39 @@
+import type { BrokerCounter, BrokerGauge } from '@quorate/broker'
+
+/** The metrics of a shard server, beside `brokerMetrics`. */
+export const shardMetrics = [
+  { name: 'shard_writes', kind: 'counter', help: 'Changes that this server has acknowledged as a leader' },
+  { name: 'shard_reads', kind: 'counter', help: 'Reads that this server has served as a leader' },
+  {
+    name: 'shard_groups',
+    kind: 'counter',
+    help: 'Groups of changes that this server has applied, in any role',
+  },
+  {
+    name: 'shard_snapshots',
+    kind: 'counter',
+    help: 'Snapshots that this server has installed: whole copies and imports',
+  },
+  { name: 'shard_snapshot_bytes', kind: 'counter', help: 'Bytes of snapshots that this server has received' },
+  { name: 'shard_storage_errors', kind: 'counter', help: 'Calls of the storage that have thrown' },
+  {
+    name: 'shard_busy_refusals',
+    kind: 'counter',
+    help: 'Requests that were refused for lack of memory; their clients retry',
+  },
+  {
+    name: 'shard_recent_bytes',
+    kind: 'gauge',
+    help: 'Memory of the recent groups, from which followers catch up',
+  },
+] as const
+
+type NameOf<Kind> = Extract<(typeof shardMetrics)[number], { kind: Kind }>['name']
+
+/** Receives the metrics of `shardMetrics` and `brokerMetrics`. If it throws, it does not get that metric again. */
+export interface ShardMetrics {
+  /** Called when the value of a gauge changes. */
+  set(name: BrokerGauge | NameOf<'gauge'>, value: number): void
+  /** Called when a counter increases. */
+  add?(name: BrokerCounter | NameOf<'counter'>, by: number): void
+}

@@ -1,0 +1,148 @@
+import type { Clock } from '@quorate/base'
+import { Serial } from '@quorate/broker/internal'
+import { ShardError } from '../errors.ts'
+import { comparePositions, isSame, type Position } from '../format/position.ts'
+import type { Piece } from '../format/snapshot-stream.ts'
+import { decodeVersion } from '../format/version.ts'
+import type { Limits } from '../limits.ts'
+import type { ReplicaEnd, StepRequest, StepResponse, Steps } from '../protocol/replication-apis.ts'
+import type { ShardReplica } from '../storage.ts'
+import { IncomingSnapshot, sendSnapshot } from './snapshots.ts'
+import { type StoragePorts, StoredReplica } from './stored-replica.ts'
+import { type Places, Transfers } from './transfers.ts'
+
+/** What all replicas of a server share. */
+export interface ReplicaPorts extends StoragePorts {
+  readonly revision: number
+  readonly limits: Limits
+  /** Separate, so that backups cannot keep a replica from being repaired. */
+  readonly places: { readonly copies: Places; readonly backups: Places }
+  readonly clock: Clock
+}
+
+/** Each takes a sync, for which the follower holds its lock. */
+const maxGroupsInMessage = 256
+
+/**
+ * One local replica, in any role. The methods of `Steps` need its lock.
+ *
+ * The shard server's lock is not enough: a copy works beside it until it pauses the writes, and an aborted one loses it at once.
+ */
+export class Replica implements Steps {
+  readonly stored: StoredReplica
+  readonly #ports: ReplicaPorts
+  readonly #lock = new Serial()
+  readonly #outgoing: Transfers<StepRequest<'take'>, Piece>
+  readonly #incoming: Transfers<StepRequest<'put'>, Position>
+  #isClosed = false
+
+  constructor(key: string, data: ShardReplica, ports: ReplicaPorts) {
+    this.stored = new StoredReplica(key, data, ports)
+    this.#ports = ports
+    // Ending a transfer reports its own errors.
+    const transfers = {
+      clock: ports.clock,
+      inBackground: (task: () => Promise<void>) => void this.#lock.run(task),
+    }
+    this.#outgoing = new Transfers(transfers)
+    this.#incoming = new Transfers(transfers)
+  }
+
+  get position(): Position {
+    return this.stored.head.position
+  }
+
+  /** @throws SHARD_UNAVAILABLE once it is closed */
+  locked<Result>(task: () => Promise<Result>): Promise<Result> {
+    return this.#lock.run(async () => {
+      if (this.#isClosed) throw new ShardError('SHARD_UNAVAILABLE', 'the replica has left this server')
+      return task()
+    })
+  }
+
+  /** Runs one step under the lock, unless `signal` has aborted by then. */
+  end(signal?: AbortSignal): ReplicaEnd {
+    const steps: Steps = this
+    return (name, request) =>
+      this.locked(() => {
+        signal?.throwIfAborted()
+        return steps[name](request)
+      })
+  }
+
+  /** A replica in doubt that leads, or that is newer than its leader, has no better source than its own storage. */
+  async trust(): Promise<void> {
+    if (!this.stored.isInDoubt) return
+    this.stored.history.clear()
+    await this.stored.load()
+  }
+
+  async state(): Promise<StepResponse<'state'>> {
+    await this.#incoming.end()
+    return { position: this.position, isInDoubt: this.stored.isInDoubt }
+  }
+
+  async groups({ after, maxBytes }: StepRequest<'groups'>): Promise<StepResponse<'groups'>> {
+    const { history, head, isInDoubt } = this.stored
+    const groups: Uint8Array[] = []
+    let room = Math.min(maxBytes, this.#ports.limits.pieceBytes)
+    for (let at = after; groups.length < maxGroupsInMessage;) {
+      const isStored = head.previous !== null && isSame(at, head.previous) && !isInDoubt
+      const group = history.after(at) ?? (isStored ? await this.stored.version() : undefined)
+      if (group === undefined || (groups.length > 0 && group.bytes.length > room)) break
+      groups.push(group.bytes)
+      room -= group.bytes.length
+      at = group.position
+    }
+    return { groups, position: head.position }
+  }
+
+  async append({ previous, groups }: StepRequest<'append'>): Promise<Position> {
+    if (this.stored.isInDoubt)
+      throw new ShardError('SHARD_STORAGE_FAILED', 'the replica is in doubt after an error')
+    if (!isSame(previous, this.position)) return this.position
+    for (const bytes of groups) {
+      const group = decodeVersion(bytes, this.stored.head.key)
+      const follows = group.previous !== null && isSame(group.previous, this.position)
+      if (!follows || comparePositions(group.position, this.position) <= 0)
+        throw new ShardError('SHARD_STORAGE_MISMATCH', 'a group does not follow the one before it')
+      await this.stored.apply(group)
+    }
+    return this.position
+  }
+
+  take(request: StepRequest<'take'>, places = this.#ports.places.copies): Promise<Piece> {
+    const maxBytes = Math.min(request.maxBytes, this.#ports.limits.pieceBytes)
+    return this.#outgoing.step({ ...request, maxBytes }, places, async () => {
+      await this.trust()
+      return sendSnapshot(this.stored, this.#ports.revision)
+    })
+  }
+
+  put(request: StepRequest<'put'>): Promise<Position> {
+    const { copies, backups } = this.#ports.places
+    return this.#incoming.step(request, request.importedIn === null ? copies : backups, async () => {
+      await this.#incoming.end()
+      return new IncomingSnapshot(this.stored, this.#ports, () => this.#outgoing.end())
+    })
+  }
+
+  /** Releases this replica's end of a transfer, in the background. */
+  abandon(stream: string): void {
+    void this.#lock.run(async () => {
+      for (const transfers of [this.#outgoing, this.#incoming]) await transfers.end((id) => id === stream)
+    })
+  }
+
+  /** Idempotent. @throws SHARD_STORAGE_FAILED */
+  close(): Promise<void> {
+    return this.#lock.run(async () => {
+      if (this.#isClosed) return
+      this.#isClosed = true
+      await this.#outgoing.end()
+      await this.#incoming.end()
+      this.stored.history.clear()
+      await this.stored.call('close', () => this.stored.data.close?.())
+    })
+  }
+}

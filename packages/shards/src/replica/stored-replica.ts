@@ -1,0 +1,121 @@
+import type { Logger } from '@quorate/base'
+import { errorMessage } from '@quorate/broker/internal'
+import { unpackValue } from '@quorate/store/internal'
+import { ShardError } from '../errors.ts'
+import { isSame } from '../format/position.ts'
+import { decodeVersion, emptyHead, type Head, headOf, type Version } from '../format/version.ts'
+import type { ShardMetrics } from '../metrics.ts'
+import type { ShardReplica } from '../storage.ts'
+import { History, type RecentGroups } from './recent-groups.ts'
+
+/** What all replicas of a server share. */
+export interface StoragePorts {
+  readonly maxRevision: number
+  readonly recentGroups: RecentGroups
+  readonly metrics: Required<ShardMetrics>
+  readonly logger: Logger
+  /** Logs an error that may repeat often. */
+  readonly report: (error: ShardError) => void
+  /** The replica with this key has come into doubt. */
+  readonly onDoubt: (key: string) => void
+}
+
+/** The application's replica, with its version and its recent groups. The caller holds the replica's lock. */
+export class StoredReplica {
+  readonly data: ShardReplica
+  readonly history: History
+  /** It only rises. */
+  head: Head
+  /** The storage has thrown and yet changed, so `head` is the last state that is known. A snapshot repairs it. */
+  isInDoubt = false
+  readonly #ports: StoragePorts
+
+  constructor(key: string, data: ShardReplica, ports: StoragePorts) {
+    this.data = data
+    this.head = emptyHead(key)
+    this.history = new History(ports.recentGroups)
+    this.#ports = ports
+  }
+
+  /** Takes the storage's word for its state: at the start, and when a replica in doubt is the best that is left. */
+  async load(): Promise<void> {
+    const head = (await this.version()) ?? emptyHead(this.head.key)
+    this.checkRevision(head.stateRevision)
+    this.head = headOf(head)
+    this.isInDoubt = false
+  }
+
+  /** @throws SHARD_STORAGE_FAILED, SHARD_STORAGE_MISMATCH */
+  async version(): Promise<Version | undefined> {
+    // A database's column has null for none.
+    const bytes = (await this.call('version', () => this.data.version())) ?? undefined
+    return bytes === undefined ? undefined : decodeVersion(bytes, this.head.key)
+  }
+
+  /** @returns what `apply` has returned. @throws SHARD_REVISION_UNSUPPORTED, SHARD_STORAGE_FAILED; see `isInDoubt` */
+  async apply(group: Version): Promise<unknown> {
+    this.checkRevision(group.stateRevision)
+    // A version of its own is no reason to refuse a leader with a newer revision.
+    const revision = Math.min(group.revision, this.#ports.maxRevision)
+    const changes = Object.freeze(group.changes.map(unpackValue))
+    const results = await this.change('apply', group, () =>
+      this.data.apply(changes, group.bytes.slice(), revision),
+    )
+    this.history.add(group)
+    this.#ports.metrics.add('shard_groups', 1)
+    return results
+  }
+
+  /** Runs a call that takes the storage to `head`. After an error, only the storage knows whether it has changed. */
+  async change<Result>(method: string, head: Head, action: () => Result): Promise<Awaited<Result>> {
+    try {
+      const result = await this.call(method, action)
+      this.head = headOf(head)
+      this.isInDoubt = false
+      return result
+    } catch (error) {
+      const isUnchanged = await this.version().then(
+        (stored) => isSame((stored ?? emptyHead('')).position, this.head.position),
+        () => false,
+      )
+      if (!isUnchanged) {
+        this.isInDoubt = true
+        this.#ports.onDoubt(this.head.key)
+      }
+      throw error
+    }
+  }
+
+  /** @throws SHARD_STORAGE_FAILED, which it also reports */
+  call<Result>(method: string, action: () => Result): Promise<Awaited<Result>> {
+    return callStorage(this.#ports, `${method} of ${this.head.key}`, action)
+  }
+
+  /** @throws SHARD_REVISION_UNSUPPORTED, which it also reports */
+  checkRevision(revision: number): void {
+    const { maxRevision, report } = this.#ports
+    if (revision <= maxRevision) return
+    const message = `${this.head.key} needs revision ${revision}, but this server's maxRevision is ${maxRevision}; deploy code that supports it`
+    const error = new ShardError('SHARD_REVISION_UNSUPPORTED', message)
+    report(error)
+    throw error
+  }
+}
+
+/** @throws SHARD_STORAGE_FAILED, which it also reports */
+export async function callStorage<Result>(
+  { metrics, report }: Pick<StoragePorts, 'metrics' | 'report'>,
+  what: string,
+  action: () => Result,
+): Promise<Awaited<Result>> {
+  try {
+    return await action()
+  } catch (cause) {
+    const error = new ShardError('SHARD_STORAGE_FAILED', `${what} has thrown: ${errorMessage(cause)}`, {
+      cause,
+    })
+    metrics.add('shard_storage_errors', 1)
+    report(error)
+    throw error
+  }
+}
