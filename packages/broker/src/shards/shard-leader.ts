@@ -8,9 +8,9 @@ import { RepeatedRequest } from '../repeated-request.ts'
 import type { IsrCandidate } from '../isr/is-caught-up.ts'
 import { isActive } from '../isr/isr-proposal.ts'
 import { Serial } from '../serial.ts'
+import type { CallbackWatch } from './callback-watch.ts'
 import { FollowerLink, type LinkPorts, type ShardFollower } from './follower-link.ts'
 import { encodeToken } from './token.ts'
-import { watchCallback } from './watch-callback.ts'
 
 /** The two halves of a write. */
 export interface ShardWrite<Result> {
@@ -26,6 +26,7 @@ export interface ShardWrite<Result> {
 export interface LeaderPorts extends LinkPorts {
   readonly store: Pick<ControllerChannel, 'attempt' | 'image'>
   readonly isServing: () => boolean
+  readonly callbacks: CallbackWatch
   /** Limits repeats across all shards, whose requests to the controller fail together. */
   readonly requestLogger: Logger
   /** Lets another replica lead. */
@@ -100,7 +101,7 @@ export class ShardLeader {
 
   write<Result>({ apply, send, signal }: ShardWrite<Result>): Promise<Result> {
     const replicate = async (): Promise<Result> => {
-      const result = await watchCallback(this.#ports, this.#partition, 'write', apply)
+      const result = await this.#ports.callbacks.run(this.#partition, 'write', apply)
       const links = [...this.#links.values()]
       const hasFailed = await Promise.all(links.map((link) => link.send((to) => send(to, result))))
       this.#dispenseWith(links.filter((_, index) => hasFailed[index]))
@@ -117,7 +118,7 @@ export class ShardLeader {
   }
 
   read<Result>(read: () => Result | Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
-    const watched = (): Promise<Result> => watchCallback(this.#ports, this.#partition, 'read', read)
+    const watched = (): Promise<Result> => this.#ports.callbacks.run(this.#partition, 'read', read)
     return this.#inOrder(() => this.#locked(watched, signal))
   }
 
