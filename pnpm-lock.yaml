@@ -285,6 +285,9 @@ importers:
       '@quorate/example-raft-kv':
         specifier: workspace:^
         version: link:../examples/raft-kv
+      '@quorate/example-sharded-documents':
+        specifier: workspace:^
+        version: link:../examples/sharded-documents
       '@quorate/log':
         specifier: workspace:^
         version: link:../packages/log
@@ -300,6 +303,9 @@ importers:
       '@quorate/server':
         specifier: workspace:^
         version: link:../packages/server
+      '@quorate/shards':
+        specifier: workspace:^
+        version: link:../packages/shards
       '@quorate/store':
         specifier: workspace:^
         version: link:../packages/store
@@ -507,12 +513,12 @@ importers:
 
   examples/sharded-documents:
     dependencies:
-      '@quorate/broker':
-        specifier: workspace:^
-        version: link:../../packages/broker
       '@quorate/controller':
         specifier: workspace:^
         version: link:../../packages/controller
+      '@quorate/shards':
+        specifier: workspace:^
+        version: link:../../packages/shards
       '@quorate/store':
         specifier: workspace:^
         version: link:../../packages/store

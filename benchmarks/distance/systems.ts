@@ -46,7 +46,11 @@ export async function startStore(site: Site, pipelinesFetches: boolean): Promise
   }
 }
 
-export async function startEtcd(site: Site, program: string): Promise<System> {
+/** `addresses` are those for clients. */
+export async function startEtcd(
+  site: Site,
+  program: string,
+): Promise<System & { readonly addresses: string[] }> {
   const places = await placesAt(site)
   const pids = places.map(({ id, listen, distant, http }) => {
     const options = {
@@ -78,7 +82,7 @@ export async function startEtcd(site: Site, program: string): Promise<System> {
     read: (index, key) => post(`${places[index]!.http}/v3/kv/range`, { key: btoa(`${key}`) }),
   }
   for (const index of places.keys()) await eventually('etcd accepts a write', () => system.write(index, 0))
-  return system
+  return { ...system, addresses: places.map(({ http }) => http) }
 }
 
 function placesAt({ route }: Site) {

@@ -10,6 +10,8 @@ export interface Load {
   readonly warmUpSeconds: number
   /** Where locks are taken and given back: how many there are. */
   readonly names?: number
+  /** Linearizable reads instead of writes, where a system has them. */
+  readonly reads?: boolean
   /** The option of `lock`. */
   readonly awaitRelease?: boolean
 }

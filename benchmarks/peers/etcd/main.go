@@ -31,6 +31,8 @@ type request struct {
 	WarmUpSeconds float64 `json:"warmUpSeconds"`
 	// Of locks that are taken and released, instead of puts.
 	Names int `json:"names"`
+	// Linearizable reads of the keys that earlier puts have written, instead of puts.
+	Reads bool `json:"reads"`
 }
 
 type result struct {
@@ -61,6 +63,9 @@ func main() {
 		if asked.Names > 0 {
 			work = lockIn(asked.Names)
 		}
+		if asked.Reads {
+			work = get
+		}
 		output.Encode(load(members, asked.InFlight, asDuration(asked.WarmUpSeconds), asDuration(asked.Seconds), work))
 	}
 }
@@ -74,6 +79,13 @@ func putOf(value string) caller {
 			_, err := client.Put(context.Background(), fmt.Sprintf("key-%d", index), value)
 			check(err)
 		}
+	}
+}
+
+func get(client *clientv3.Client, index int) func() {
+	return func() {
+		_, err := client.Get(context.Background(), fmt.Sprintf("key-%d", index))
+		check(err)
 	}
 }
 

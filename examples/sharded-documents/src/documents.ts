@@ -1,86 +1,123 @@
-import type { DiskLabel } from '@quorate/broker'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import type { ShardReplica, ShardStorage } from '@quorate/shards'
 import { Level } from 'level'
 import { z } from 'zod'
 
-const Document = z.object({ id: z.string(), text: z.string() })
-export type Document = z.infer<typeof Document>
+/** Stores a document, or deletes it if `text` is null. */
+export const change = z.object({ id: z.string().min(1).max(256), text: z.string().max(65_536).nullable() })
+export type Change = z.infer<typeof change>
+export const query = z.object({ id: z.string() })
+export type Query = z.infer<typeof query>
+export type Answer = string | undefined
 
-/** An atomic change of one shard. */
-export const Change = z.object({
-  documents: z.array(Document),
-  /** The documents replace all whose ids follow `after`, up to the last of them, or to the end if there are none. */
-  after: z.string().optional(),
-  /** Names the shard's new contents: replicas with the same version are equal. One that is being copied has none. */
-  version: z.string().optional(),
-})
-export type Change = z.infer<typeof Change>
+const durably = { sync: true }
+const below = (prefix: string): { gte: string; lt: string } => ({ gte: `${prefix}/`, lt: `${prefix}0` })
 
-const rangeOf = (shard: string): { gt: string; lt: string } => ({ gt: `${shard}/`, lt: `${shard}0` })
-
-/** The documents of all local shards. A change resolves when it is on disk. */
-export class Documents implements AsyncDisposable {
+/**
+ * The replicas of one server, in one LevelDB. A replica's documents belong to a _generation_, so a snapshot can fill a new one, and a
+ * single write can switch to it.
+ *
+ *     replica/KEY -> generation      version/KEY -> version      unused/GENERATION      GENERATION/ID -> text
+ */
+export class Documents implements ShardStorage<Change, void, Query, Answer>, AsyncDisposable {
   readonly #database: Level
-  readonly #documents
 
-  constructor(path: string) {
-    this.#database = new Level(path)
-    this.#documents = this.#database.sublevel<string, Document>('documents', { valueEncoding: 'json' })
+  private constructor(database: Level) {
+    this.#database = database
   }
 
-  /** The label is in the database, so that it is lost together with the documents. */
-  async readLabel(brokerId: number): Promise<DiskLabel | undefined> {
-    const [label, directoryId, origin] = await this.#database.getMany(['label', 'directory id', 'origin'])
-    if (label !== undefined) return JSON.parse(label) as DiskLabel
-    if (directoryId === undefined || origin === undefined) return undefined
-    // A disk of release 0.10.
-    const [clusterId = '', restoredAt] = origin.split('@')
-    await this.writeLabel({ directoryId, brokerId, clusterId, restoredAt: Number(restoredAt) })
-    return this.readLabel(brokerId)
+  static async open(path: string): Promise<Documents> {
+    if (existsSync(join(path, 'CURRENT')))
+      throw new Error(`${path} is from an earlier version of this example, whose format it cannot read`)
+    // LevelDB maps each open file into memory.
+    const documents = new Documents(new Level(join(path, 'documents'), { maxOpenFiles: 80 }))
+    for (const generation of await documents.#namesBelow('unused')) await documents.#discard(generation)
+    return documents
   }
 
-  writeLabel(label: DiskLabel): Promise<void> {
-    return this.#database.put('label', JSON.stringify(label), { sync: true })
+  list(): Promise<string[]> {
+    return this.#namesBelow('replica')
   }
 
-  get(shard: string, id: string): Promise<Document | undefined> {
-    return this.#documents.get(`${shard}/${id}`)
-  }
-
-  version(shard: string): Promise<string | undefined> {
-    return this.#database.get(`version/${shard}`)
-  }
-
-  /** The next documents, by id. */
-  page(shard: string, after: string): Promise<Document[]> {
-    return this.#documents.values({ ...rangeOf(shard), gt: `${shard}/${after}`, limit: 20 }).all()
-  }
-
-  async change(shard: string, { documents, after, version }: Change): Promise<void> {
-    const sublevel = this.#documents
-    const lt = documents.length > 0 ? `${shard}/${documents.at(-1)!.id}` : rangeOf(shard).lt
-    const replaced = after === undefined ? [] : await sublevel.keys({ gt: `${shard}/${after}`, lt }).all()
-    const batch = this.#database.batch().del(`version/${shard}`)
-    for (const key of replaced) batch.del(key, { sublevel })
-    for (const document of documents) batch.put(`${shard}/${document.id}`, document, { sublevel })
-    if (version !== undefined) batch.put(`version/${shard}`, version)
-    await batch.write({ sync: true })
-  }
-
-  async *shards(): AsyncGenerator<string> {
-    const keys = this.#documents.keys()
-    for await (const key of keys) {
-      const shard = key.slice(0, key.indexOf('/'))
-      yield shard
-      keys.seek(rangeOf(shard).lt)
+  async open(key: string): Promise<ShardReplica<Change, void, Query, Answer>> {
+    const database = this.#database
+    const stored = await database.get(`replica/${key}`)
+    let generation = stored ?? crypto.randomUUID()
+    if (stored === undefined) await database.put(`replica/${key}`, generation, durably)
+    const binary = { valueEncoding: 'view' }
+    const version = (): Promise<Uint8Array | undefined> =>
+      database.get<string, Uint8Array>(`version/${key}`, binary)
+    return {
+      version,
+      query: ({ id }) => database.get(`${generation}/${id}`),
+      apply(changes, next) {
+        const batch = database.batch().put<string, Uint8Array>(`version/${key}`, next, binary)
+        for (const { id, text } of changes) {
+          if (text === null) batch.del(`${generation}/${id}`)
+          else batch.put(`${generation}/${id}`, text)
+        }
+        return batch.write(durably)
+      },
+      snapshot: async () => ({ version: await version(), chunks: this.#pages(generation) }),
+      install: async (next) => {
+        const staged = crypto.randomUUID()
+        await database.put(`unused/${staged}`, '', durably)
+        return {
+          write(chunk) {
+            const page = JSON.parse(Buffer.from(chunk).toString()) as [string, string][]
+            return database.batch(
+              page.map(([id, value]) => ({ type: 'put', key: `${staged}/${id}`, value })),
+              durably,
+            )
+          },
+          commit: async () => {
+            const former = generation
+            const batch = database.batch().put<string, Uint8Array>(`version/${key}`, next, binary)
+            await batch
+              .put(`replica/${key}`, staged)
+              .del(`unused/${staged}`)
+              .put(`unused/${former}`, '')
+              .write(durably)
+            generation = staged
+            await this.#discard(former)
+          },
+          // A commit that has failed may yet have switched.
+          abort: async () => (await database.has(`unused/${staged}`)) && this.#discard(staged),
+        }
+      },
     }
   }
 
-  async delete(shard: string): Promise<void> {
-    await this.change(shard, { documents: [] })
-    await this.#documents.clear(rangeOf(shard))
+  async remove(key: string): Promise<void> {
+    const generation = await this.#database.get(`replica/${key}`)
+    if (generation === undefined) return
+    await this.#database
+      .batch()
+      .del(`replica/${key}`)
+      .del(`version/${key}`)
+      .put(`unused/${generation}`, '')
+      .write(durably)
+    await this.#discard(generation)
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.#database.close()
+  }
+
+  /** An iterator sees the database as it was when the iterator was created. */
+  async *#pages(generation: string): AsyncGenerator<Uint8Array> {
+    await using documents = this.#database.iterator({ ...below(generation), highWaterMarkBytes: 262_144 })
+    for (let page = await documents.nextv(1_000); page.length > 0; page = await documents.nextv(1_000))
+      yield Buffer.from(JSON.stringify(page.map(([key, text]) => [key.slice(generation.length + 1), text])))
+  }
+
+  async #namesBelow(prefix: string): Promise<string[]> {
+    return (await this.#database.keys(below(prefix)).all()).map((key) => key.slice(prefix.length + 1))
+  }
+
+  async #discard(generation: string): Promise<void> {
+    await this.#database.clear(below(generation))
+    await this.#database.del(`unused/${generation}`)
   }
 }

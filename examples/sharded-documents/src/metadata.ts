@@ -11,19 +11,8 @@ const replaceAfterMs = 15_000
 
 const controller = defineController({ sessionTimeoutMs, balancer: { replaceAfterMs } })
 
-/** An index is a topic with these settings, and its shards are the partitions. */
-const indexes = table(
-  200,
-  {
-    name: z.string(),
-    shards: z.int().min(1),
-    /** A request to a follower fails after this time. */
-    maxLagMs: z.int().min(1).default(2_000),
-    /** The pause after each batch of a copy. */
-    copyPauseMs: z.int().min(0).default(0),
-  },
-  { key: 'name' },
-)
+/** An index is a topic with a row of its own, and its shards are the partitions. */
+const indexes = table(200, { name: z.string(), shards: z.int().min(1) }, { key: 'name' })
 
 const createIndex = command(
   { ...controller.createTopics.uses, indexes },
@@ -40,7 +29,6 @@ const createIndex = command(
 )
 
 export const metadata = { ...controller, indexes, createIndex }
-export type Metadata = typeof metadata
 
 const addresses = process.env['CONTROLLERS'] ?? '127.0.0.1:7601,127.0.0.1:7602,127.0.0.1:7603'
 export const peers = Object.fromEntries(addresses.split(',').map((address, index) => [index + 1, address]))

@@ -146,8 +146,9 @@ t.test('below the minimum, a write is certainly not written, and the error says 
 })
 
 t.test('followers confirm a read without the controller; a sole member of the ISR needs it', async (t) => {
-  const cluster = await Cluster.open(t, { assignments: [[11, 12], [11]], minimum: 1 })
-  const sole = { ...shard, partitionId: 1 }
+  const cluster = await Cluster.open(t, { assignments: [[11, 12]], minimum: 1 })
+  await cluster.createTopic('sole', [[11]])
+  const sole = { ...shard, topicName: 'sole' }
   for (const name of [shard, sole]) await cluster.client.write(name, 'a')
   cluster.network.block('observer-11', 'controller')
   const client = cluster.connect({ timeoutMs: 500 })

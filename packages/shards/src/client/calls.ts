@@ -62,9 +62,8 @@ export class Calls {
     const { routes, connections, clock } = this.#ports
     return this.retry(signal, async (deadlineMs) => {
       const found = fixed ?? routes.to(name)
-      const route = found instanceof Promise ? await raceSignal(found, signal) : found
-      const timeoutMs = deadlineMs - clock.now()
-      if (timeoutMs <= 0) throw new ShardError('SHARD_UNAVAILABLE', 'finding the leader has taken too long')
+      const route = 'shard' in found ? found : await this.until(deadlineMs, found, signal)
+      const timeoutMs = Math.max(1, deadlineMs - clock.now())
       const leader = connections.to(route.address)
       try {
         const request = { ...body, ...route.shard } as Request
@@ -110,6 +109,18 @@ export class Calls {
         await sleep(clock, waitMs, signal)
       }
     }
+  }
+
+  /** Waits for a question about a leader, which other calls may share. */
+  async until<Result>(
+    deadlineMs: number,
+    asked: Promise<Result>,
+    signal: AbortSignal | undefined,
+  ): Promise<Result> {
+    const { clock } = this.#ports
+    const result = await raceSignal(within(clock, Math.max(0, deadlineMs - clock.now()), asked, late), signal)
+    if (result === late) throw new ShardError('SHARD_UNAVAILABLE', 'no server has named the leader')
+    return result
   }
 
   /** A write keeps waiting for a deposed leader, which alone knows its outcome. Later requests take the new route. */

@@ -8,7 +8,6 @@ import {
   loggerOption,
   number,
   onlyFields,
-  raceSignal,
   type Random,
   text,
   withDefault,
@@ -150,7 +149,8 @@ export function connectShards<Change = unknown, Result = unknown, Query = unknow
     read: (shard, query, how) => call('read', shard, query, how?.signal),
     async count(topicName, { signal } = {}) {
       const name = checkedOptions('count', nameCheck, { topicName, partitionId: 0 })
-      return (await calls.retry(signal, () => raceSignal(routes.locate(name), signal))).count
+      return (await calls.retry(signal, (deadlineMs) => calls.until(deadlineMs, routes.locate(name), signal)))
+        .count
     },
     export: (shard, how = {}) => exportShard(checkedOptions('export', nameCheck, shard), how, ports),
     import: async (shard, source, how = {}) =>

@@ -1,3 +1,4 @@
+import { errorCode } from '@quorate/base'
 import type { Address, ResponseOf } from '@quorate/transport'
 import { ShardError } from '../errors.ts'
 import { locateApi, type ShardAddress } from '../protocol/client-apis.ts'
@@ -21,6 +22,8 @@ export interface Route {
 
 const maxRoutes = 100_000
 const maxServers = 1_024
+/** The servers that one attempt asks. */
+const maxAsked = 3
 /** A silent server costs this long before the next one is asked. */
 const locateTimeoutMs = 2_000
 
@@ -76,29 +79,31 @@ export class Routes {
       .finally(() => (route.isBeingChecked = false))
   }
 
-  /** Asks one server, and not the one at `avoided` if there is another. */
+  /** Asks servers in turn until one responds, and not the one at `avoided` if there is another. */
   async locate(
     { topicName, partitionId }: ShardName,
     avoided?: Address,
   ): Promise<ResponseOf<typeof locateApi>> {
     const all = [...new Set([...this.#peers, ...this.#named.values()])]
     const servers = all.length > 1 ? all.filter((address) => address !== avoided) : all
-    const turn = this.#turn
-    try {
-      const server = this.#connections.to(servers[turn % servers.length]!)
-      const found = await server.request(
-        locateApi,
-        { topicName, partitionId },
-        { timeoutMs: locateTimeoutMs },
-      )
-      const { leader } = found
-      if (leader === null && turn === this.#turn) this.#turn += 1
-      if (leader !== null && (this.#named.has(leader.id) || this.#named.size < maxServers))
-        this.#named.set(leader.id, leader.address)
-      return found
-    } catch (error) {
-      if (turn === this.#turn) this.#turn += 1
-      throw error
+    for (let turn = this.#turn, left = Math.min(servers.length, maxAsked); ; turn++) {
+      try {
+        const server = this.#connections.to(servers[turn % servers.length]!)
+        const found = await server.request(
+          locateApi,
+          { topicName, partitionId },
+          { timeoutMs: locateTimeoutMs },
+        )
+        const { leader } = found
+        if (leader === null) this.#turn = turn + 1
+        else if (this.#named.has(leader.id) || this.#named.size < maxServers)
+          this.#named.set(leader.id, leader.address)
+        return found
+      } catch (error) {
+        if (errorCode(error) === 'SHARD_NOT_FOUND') throw error
+        this.#turn = turn + 1
+        if (--left === 0) throw error
+      }
     }
   }
 

@@ -13,7 +13,7 @@ const shard = { ...name, topicId: z.string().max(100) }
 export type ShardAddress = z.infer<z.ZodObject<typeof shard>>
 
 export const locateApi = defineApi({
-  key: 1_040,
+  key: 1_100,
   name: 'LocateShard',
   versions: [
     {
@@ -29,25 +29,25 @@ export const locateApi = defineApi({
 
 const call = { request: z.object({ ...shard, bytes: Bytes }), response: Bytes }
 
-export const writeApi = defineApi({ key: 1_041, name: 'WriteShard', versions: [call] })
+export const writeApi = defineApi({ key: 1_101, name: 'WriteShard', versions: [call] })
 
-export const readApi = defineApi({ key: 1_042, name: 'ReadShard', versions: [call] })
+export const readApi = defineApi({ key: 1_102, name: 'ReadShard', versions: [call] })
 
 export const exportApi = defineApi({
-  key: 1_043,
+  key: 1_103,
   name: 'ExportShard',
   versions: [{ request: z.object({ ...shard, ...step, maxBytes: z.int().min(1) }), response: Piece }],
 })
 
 export const importApi = defineApi({
-  key: 1_044,
+  key: 1_104,
   name: 'ImportShard',
   versions: [{ request: z.object({ ...shard, ...step, ...Piece.shape }), response: z.null() }],
 })
 
 /** Releases the snapshot of an export that its client has abandoned. */
 export const endExportApi = defineApi({
-  key: 1_045,
+  key: 1_105,
   name: 'EndShardExport',
   versions: [{ request: z.object({ ...shard, stream: step.stream }), response: z.null() }],
 })

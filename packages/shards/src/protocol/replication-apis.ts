@@ -10,7 +10,7 @@ const maxBytes = z.int().min(1)
 export const replicationApis = {
   /** Begins a copy, and so ends the transfers of earlier ones. */
   state: defineApi({
-    key: 1_050,
+    key: 1_110,
     name: 'ReplicaState',
     versions: [
       { request: z.object({ token }), response: z.object({ position: Position, isInDoubt: z.boolean() }) },
@@ -18,7 +18,7 @@ export const replicationApis = {
   }),
   /** The recent groups that follow a position. There are none if the replica is there, has forgotten them, or has forked. */
   groups: defineApi({
-    key: 1_051,
+    key: 1_111,
     name: 'ReadGroups',
     versions: [
       {
@@ -29,20 +29,20 @@ export const replicationApis = {
   }),
   /** Applies groups if the replica is at `previous`. Either way it responds with its position. */
   append: defineApi({
-    key: 1_052,
+    key: 1_112,
     name: 'AppendGroups',
     versions: [
       { request: z.object({ token, previous: Position, groups: z.array(Bytes) }), response: Position },
     ],
   }),
   take: defineApi({
-    key: 1_053,
+    key: 1_113,
     name: 'ReadSnapshot',
     versions: [{ request: z.object({ token, ...step, maxBytes }), response: Piece }],
   }),
   /** The last piece commits the snapshot. It responds with the replica's position. */
   put: defineApi({
-    key: 1_054,
+    key: 1_114,
     name: 'WriteSnapshot',
     versions: [
       {

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { errorCode } from '@quorate/base'
+import { errorCode, isInstance } from '@quorate/base'
 import { makeDirectory, replaceFile } from '@quorate/base/durable-file'
 import type { DiskLabel } from '@quorate/broker'
 import { guardDirectory } from '@quorate/log/internal'
@@ -41,7 +41,7 @@ async function readLabel(file: string): Promise<DiskLabel | undefined> {
     return JSON.parse(new TextDecoder().decode(await readFile(file))) as DiskLabel
   } catch (cause) {
     if (errorCode(cause) === 'ENOENT') return undefined
-    if (!(cause instanceof SyntaxError)) throw cause
+    if (!isInstance(cause, SyntaxError)) throw cause
     throw new ShardError('SHARD_STORAGE_MISMATCH', `${file} is not JSON in UTF-8`, { cause })
   }
 }

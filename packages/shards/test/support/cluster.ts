@@ -201,8 +201,8 @@ export class Cluster {
   async lead(id: number) {
     await this.move([id, ...this.partition.replicas.filter((other) => other !== id)])
     await this.controller.execute.electLeaders({
-      electionType: 'preferred',
-      topics: [{ name: 'marks', partitions: [0] }],
+      election: 'preferred',
+      topicPartitions: [{ topic: 'marks', partitions: [0] }],
     })
     await until(() => this.partition.leader === id, { timeoutMs: 5_000 })
   }
@@ -216,7 +216,7 @@ export class Cluster {
     const outcome = { acknowledged: [] as string[], errors: [] as string[], longestMs: 0 }
     const state = { isOn: true }
     const running = Array.from({ length: callers }, async (_, caller) => {
-      for (let index = 0; state.isOn; index++) {
+      for (let index = 0; state.isOn && !outcome.errors.includes('SHARD_CLOSED'); index++) {
         const startMs = performance.now()
         await this.client.write(shard, `${caller}.${index}`).then(
           () => outcome.acknowledged.push(`${caller}.${index}`),

@@ -1,0 +1,70 @@
+// Virtual time.
+import { silentLogger, systemClock, systemRandom } from '@quorate/base'
+import { openStore } from '@quorate/store'
+import { type Api, rpcClient, scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
+import t from 'tap'
+import { replicationApis } from '../src/protocol/replication-apis.ts'
+import { Cluster, metadata, shard } from './support/cluster.ts'
+
+const mechanism = 'SCRAM-SHA-512'
+const credential = await scramCredential(mechanism, 'secret')
+const login = (user: string, password = 'secret') => ({ credentials: scramLogin({ user, password }) })
+const rights: Record<string, string[]> = {
+  'User:server': ['clusterAction kafka-cluster'],
+  'User:reader': ['read marks'],
+  'User:writer': ['write marks', 'read marks', 'describe marks', 'alter kafka-cluster'],
+}
+const authentication = { mechanisms: [scramMechanism({ mechanism, credentialOf: () => credential })] }
+const secured = {
+  ...login('server'),
+  authentication,
+  authorization: {
+    isAllowed: ({
+      principal,
+      operation,
+      resourceName,
+    }: Record<'principal' | 'operation' | 'resourceName', string>) =>
+      rights[principal]?.includes(`${operation} ${resourceName}`) === true,
+  },
+}
+const denied = { code: 'SHARD_NOT_AUTHORIZED' }
+
+t.test('each request needs its right, and no right of a client allows replication', async (t) => {
+  const cluster = await Cluster.open(t, { ids: [11, 12], server: secured })
+  const [reader, writer] = ['reader', 'writer'].map((user) => cluster.connect(login(user)))
+  await writer!.write(shard, 'a')
+  t.strictSame([await reader!.read(shard, null), cluster.contents()], [['a'], ['a', 'a']])
+  await t.rejects(reader!.write(shard, 'b'), denied)
+  await t.rejects(reader!.import(shard, await Array.fromAsync(reader!.export(shard))), denied)
+  await t.rejects(writer!.count('other'), denied, 'also of a topic that does not exist')
+  for (const client of [cluster.client, cluster.connect(login('writer', 'wrong'))])
+    await t.rejects(client.read(shard, null), denied)
+
+  const ports = { clock: systemClock, random: systemRandom, transport: cluster.network.transport('client') }
+  await using raw = rpcClient({ ...ports, ...login('writer'), address: 'server-12:1' })
+  const position = [0, 0, 0, 0]
+  const step = { stream: 's', index: 0, bytes: new Uint8Array(), isLast: true, importedIn: null }
+  const body = { token: '', after: position, previous: position, groups: [], maxBytes: 1, ...step }
+  for (const api of Object.values(replicationApis))
+    await t.rejects(raw.request(api as Api, body), { code: 'RPC_NOT_AUTHORIZED' }, api.name)
+})
+
+t.test('a server warns if it is less secured than its store, and refuses half of the options', async (t) => {
+  const cluster = await Cluster.open(t, { ids: [11], assignments: [] })
+  t.strictSame(cluster.codes, [])
+  const transport = cluster.network.transport('other')
+  const clientListeners = [{ listen: 'other:1', authentication }]
+  await using store = await openStore(metadata, {
+    peers: { 1: 'controller:1' },
+    transport,
+    clientListeners,
+    logger: silentLogger,
+  })
+  await cluster.launch(12, { store, ...secured })
+  t.strictSame(cluster.codes, [])
+  await cluster.launch(13, { store })
+  t.strictSame(cluster.codes, ['SHARD_LISTENER_OPEN'])
+  for (const half of [{ authentication }, { authorization: secured.authorization }])
+    await t.rejects(cluster.launch(14, half), /need each other/)
+  await t.rejects(cluster.launch(14, { tls: {} } as never), /tls is unknown/)
+})
