@@ -106,7 +106,7 @@ export async function openCluster(cwd: string, voters: readonly number[], stack:
         }
       }
       const writing = Array.from({ length: callers }, async () => {
-        while (state.isOn) await write().then(() => pauseMs > 0 && sleep(pauseMs))
+        while (state.isOn) await write().then(() => (pauseMs > 0 ? sleep(pauseMs) : undefined))
       })
       await Promise.all([work().finally(() => (state.isOn = false)), ...writing])
       return figures

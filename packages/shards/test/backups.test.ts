@@ -77,7 +77,7 @@ t.test('a damaged, truncated, foreign or too new export writes nothing', async (
   const target = { ...shard, partitionId: 1 }
   const sources = [
     [file.subarray(0, -8)],
-    [file.with(-10, 0)],
+    [file.with(file.length - 10, 0)],
     [file, file],
     [],
     [Buffer.from('{"a":1}')],
@@ -127,7 +127,7 @@ t.test(
       replicas.map((one) => Math.sign(compareVersions(one?.version, replicas[1]!.version))),
       [-1, 0, 1, 1],
     )
-    const newest = replicas.toSorted((a, b) => compareVersions(a?.version, b?.version)).at(-1)!
+    const newest = replicas.reduce((a, b) => (compareVersions(a?.version, b?.version) < 0 ? b : a))!
     for (const id of cluster.partition.replicas) {
       cluster.disk(id).replicas.set(keyOf(cluster.partition), structuredClone(newest))
       const file = `${cluster.root}/${id}/shards-label.json`

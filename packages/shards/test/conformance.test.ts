@@ -27,6 +27,10 @@ function withFault(edit: (replica: Replica, storage: MemoryStorage, key: string)
   return storage
 }
 
+function* live(marks: readonly string[]) {
+  for (const mark of marks) yield Buffer.from(mark)
+}
+
 t.test('a correct storage passes', async (t) => {
   t.strictSame(await failuresOf(() => new MemoryStorage()), [])
 })
@@ -64,10 +68,7 @@ const faults: Record<string, [RegExp, () => MemoryStorage]> = {
       withFault((_, { replicas }, key) => ({
         snapshot: () => ({
           version: replicas.get(key)!.version,
-          chunks: replicas
-            .get(key)!
-            .marks.values()
-            .map((mark) => Buffer.from(mark)),
+          chunks: live(replicas.get(key)!.marks),
         }),
       })),
   ],

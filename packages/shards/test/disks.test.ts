@@ -126,7 +126,7 @@ t.test(
     const versions = [
       [Buffer.from('a version of the application'), /another program/],
       ['text', /not a Uint8Array/],
-      [own.with(-1, 0), /damaged/],
+      [own.with(own.length - 1, 0), /damaged/],
       [own, /belongs to shard-/],
     ] as const
     for (const [version, message] of versions) {

@@ -51,10 +51,12 @@ t.test('every changed byte and every truncation of a version or a stream is refu
     const damaged = Array.from(bytes, (byte, at) => [bytes.with(at, byte ^ 1), bytes.subarray(0, at)]).flat()
     const codes = await Promise.all(
       damaged.map((one) =>
-        Promise.try(read, one).then(
-          () => 'accepted',
-          (error) => error.code,
-        ),
+        Promise.resolve(one)
+          .then((given): unknown => read(given))
+          .then(
+            () => 'accepted',
+            (error) => error.code,
+          ),
       ),
     )
     t.strictSame(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { sleep, systemClock } from '@quorate/base'
 import { keyOf } from '../format/keys.ts'
 import type { ShardStorage } from '../storage.ts'
-import { Subject, versionOf } from './subject.ts'
+import { digestOf, Subject, versionOf } from './subject.ts'
 
 /** Options of {@link storageConformance}. */
 export interface StorageConformanceOptions<Change = unknown, Query = unknown> {
@@ -51,11 +51,11 @@ const scenarios: Readonly<Record<string, (subject: Subject) => Promise<void>>> =
   },
   async 'a replica keeps its data and its version, also a large one and one without changes'(subject) {
     const { state } = await filled(subject, one)
-    assert.deepEqual(state.version, versionOf(1))
+    assert.deepEqual(state.version, digestOf(versionOf(1)))
     assert.deepEqual(await subject.state(await subject.open(one)), state)
     const version = versionOf(2, 1_048_576)
     await subject.apply(await subject.open(one), [], version)
-    assert.deepEqual(await subject.state(await subject.open(one)), { ...state, version })
+    assert.deepEqual(await subject.state(await subject.open(one)), { ...state, version: digestOf(version) })
   },
   async 'two replicas give the same results, at other times and in other groups'(subject) {
     const first = await subject.open(one)
@@ -96,7 +96,7 @@ const scenarios: Readonly<Record<string, (subject: Subject) => Promise<void>>> =
     // The newest comes first, so that each installation must also remove data.
     const sink = await subject.open(other)
     for (const { state, snapshot } of taken.toReversed()) {
-      assert.deepEqual(snapshot.version, state.version)
+      assert.deepEqual(digestOf(snapshot.version), state.version)
       await (await subject.stage(sink, snapshot.version!, await snapshot.rest())).commit()
       assert.deepEqual(await subject.state(sink), state)
     }
@@ -107,14 +107,14 @@ const scenarios: Readonly<Record<string, (subject: Subject) => Promise<void>>> =
     await (await subject.stage(replica, versionOf(2), await (await subject.snapshot(source)).rest())).commit()
     assert.deepEqual(await subject.state(replica), {
       ...(await subject.state(source)),
-      version: versionOf(2),
+      version: digestOf(versionOf(2)),
     })
   },
   async 'an installation stores the given version, and the replica then continues like its source'(subject) {
     const source = await filled(subject, one)
     const sink = await subject.open(other)
     await (await subject.stage(sink, versionOf(2), source.chunks)).commit()
-    assert.deepEqual(await subject.state(sink), { ...source.state, version: versionOf(2) })
+    assert.deepEqual(await subject.state(sink), { ...source.state, version: digestOf(versionOf(2)) })
     const again = (replica: typeof sink): Promise<unknown[]> =>
       subject.apply(replica, subject.changes, versionOf(3))
     assert.deepEqual(await again(sink), await again(source.replica))
@@ -129,9 +129,12 @@ const scenarios: Readonly<Record<string, (subject: Subject) => Promise<void>>> =
     assert.deepEqual(await subject.state(sink), empty)
     await subject.apply(sink, [], versionOf(1))
     await installation.abort()
-    assert.deepEqual(await subject.state(sink), { ...empty, version: versionOf(1) })
+    assert.deepEqual(await subject.state(sink), { ...empty, version: digestOf(versionOf(1)) })
     await (await subject.stage(sink, versionOf(3), emptyChunks)).commit()
-    assert.deepEqual(await subject.state(await subject.open(other)), { ...empty, version: versionOf(3) })
+    assert.deepEqual(await subject.state(await subject.open(other)), {
+      ...empty,
+      version: digestOf(versionOf(3)),
+    })
   },
 }
 
@@ -146,7 +149,11 @@ export function storageConformance<Change, Query>(options: StorageConformanceOpt
     throw new TypeError('storageConformance: give at least two changes and one query')
   for (const [name, scenario] of Object.entries(scenarios))
     test(name, async () => {
-      const subject = new Subject((await create()) as ShardStorage, changes, queries, revision)
-      await scenario(subject).finally(() => subject.close())
+      const subject = new Subject(await create(), changes, queries, revision)
+      try {
+        await scenario(subject)
+      } finally {
+        await subject.close()
+      }
     })
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { crc32 } from 'node:zlib'
 import { packValue, unpackValue } from '@quorate/store/internal'
 import type { ShardReplica, ShardSnapshot, ShardStorage } from '../storage.ts'
 
@@ -8,6 +9,11 @@ const sent = (value: unknown): unknown => unpackValue(packValue(value))
 /** A version with every byte value, which a storage of text would change. */
 export function versionOf(number: number, length = 300): Uint8Array {
   return Uint8Array.from({ length }, (_, index) => (index + number) % 256)
+}
+
+/** Stands for a version in comparisons, because `assert` takes minutes to show the difference of large ones. */
+export function digestOf(version: Uint8Array | undefined): string | undefined {
+  return version && `${version.length} bytes with the checksum ${crc32(version)}`
 }
 
 /** A storage under test, with the application's samples. */
@@ -55,10 +61,10 @@ export class Subject {
   }
 
   /** The replica's version, and its results for the queries. */
-  async state(replica: ShardReplica): Promise<{ version: Uint8Array | undefined; answers: unknown[] }> {
+  async state(replica: ShardReplica): Promise<{ version: string | undefined; answers: unknown[] }> {
     const answers: unknown[] = []
     for (const query of this.#queries) answers.push(sent(await replica.query(sent(query))))
-    return { version: copyOf(await replica.version()), answers }
+    return { version: digestOf(copyOf(await replica.version())), answers }
   }
 
   /** Reads the first chunk of a snapshot, as the server does before any other call. `rest` reads the others. */

@@ -118,7 +118,8 @@ export function groupsPastFork(position: Position, newer: Head): number {
 
 /**
  * Compares what `version()` returns for two replicas of one shard. Equal replicas have the same data. Of the replicas that a cluster
- * has left, the newest has every acknowledged write that any has. `undefined` is the oldest.
+ * has left, the newest has every acknowledged write that any has. `undefined` is the oldest, but `sort` puts it last
+ * without a comparison, so filter it out first.
  *
  * @returns a negative number if `a` is older, zero if they are equal, and otherwise a positive number
  * @throws SHARD_STORAGE_MISMATCH if a version is damaged or foreign, or the two belong to different shards

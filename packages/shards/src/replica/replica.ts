@@ -62,11 +62,10 @@ export class Replica implements Steps {
 
   /** Runs one step under the lock, unless `signal` has aborted by then. */
   end(signal?: AbortSignal): ReplicaEnd {
-    const steps: Steps = this
     return (name, request) =>
       this.locked(() => {
         signal?.throwIfAborted()
-        return steps[name](request)
+        return (this as Steps)[name](request)
       })
   }
 
