@@ -42,6 +42,17 @@ t.test('a rolling restart under writes copies no shard, and fails no write', asy
   t.strictSame([cluster.wholeCopies, errors, cluster.warnings], [0, [], []])
 })
 
+t.test('a follower catches up with many groups for each sync', async (t) => {
+  const cluster = await Cluster.open(t)
+  await cluster.stop(13)
+  await cluster.write(100)
+  let syncs = 0
+  cluster.disk(13).hook = (call) => call === 'apply' && (syncs += 1)
+  await cluster.start(13)
+  await cluster.healed()
+  t.strictSame([new Set(cluster.contents()).size, syncs], [1, 1])
+})
+
 t.test('a killed follower pauses the writes only for a change of the ISR', async (t) => {
   const cluster = await Cluster.open(t)
   await cluster.write(1)

@@ -74,7 +74,7 @@ export class Round {
 
   async #store(group: Version): Promise<void> {
     const { stored } = this.#replica
-    const results = await stored.apply(group).catch((error: unknown) => {
+    const results = await stored.apply([group]).catch((error: unknown) => {
       if (!stored.isInDoubt) this.#retryAlone(error as Error)
       throw error
     })

@@ -3,7 +3,7 @@ import { Serial } from '@quorate/broker/internal'
 import { ShardError } from '../errors.ts'
 import { comparePositions, isSame, type Position } from '../format/position.ts'
 import type { Piece } from '../format/snapshot-stream.ts'
-import { decodeVersion } from '../format/version.ts'
+import { decodeVersion, type Version } from '../format/version.ts'
 import type { Limits } from '../limits.ts'
 import type { ReplicaEnd, StepRequest, StepResponse, Steps } from '../protocol/replication-apis.ts'
 import type { ShardReplica } from '../storage.ts'
@@ -20,8 +20,8 @@ export interface ReplicaPorts extends StoragePorts {
   readonly clock: Clock
 }
 
-/** Each takes a sync, for which the follower holds its lock. */
-const maxGroupsInMessage = 256
+/** The receiver decodes them in one turn of the event loop. */
+const maxGroupsInMessage = 1_024
 
 /**
  * One local replica, in any role. The methods of `Steps` need its lock.
@@ -100,13 +100,18 @@ export class Replica implements Steps {
     if (this.stored.isInDoubt)
       throw new ShardError('SHARD_STORAGE_FAILED', 'the replica is in doubt after an error')
     if (!isSame(previous, this.position)) return this.position
+    // With a sync for each group, a replica would catch up hardly faster than its leader writes.
+    const run: Version[] = []
     for (const bytes of groups) {
       const group = decodeVersion(bytes, this.stored.head.key)
-      const follows = group.previous !== null && isSame(group.previous, this.position)
-      if (!follows || comparePositions(group.position, this.position) <= 0)
+      const at = run.at(-1)?.position ?? this.position
+      const follows = group.previous !== null && isSame(group.previous, at)
+      if (!follows || comparePositions(group.position, at) <= 0)
         throw new ShardError('SHARD_STORAGE_MISMATCH', 'a group does not follow the one before it')
-      await this.stored.apply(group)
+      if (run.length > 0 && run[0]!.revision !== group.revision) await this.stored.apply(run.splice(0))
+      run.push(group)
     }
+    if (run.length > 0) await this.stored.apply(run)
     return this.position
   }
 

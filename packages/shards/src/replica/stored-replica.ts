@@ -52,17 +52,23 @@ export class StoredReplica {
     return bytes === undefined ? undefined : decodeVersion(bytes, this.head.key)
   }
 
-  /** @returns what `apply` has returned. @throws SHARD_REVISION_UNSUPPORTED, SHARD_STORAGE_FAILED; see `isInDoubt` */
-  async apply(group: Version): Promise<unknown> {
+  /**
+   * Applies consecutive groups of one revision in one step.
+   *
+   * @returns what `apply` has returned
+   * @throws SHARD_REVISION_UNSUPPORTED, SHARD_STORAGE_FAILED; see `isInDoubt`
+   */
+  async apply(groups: readonly Version[]): Promise<unknown> {
+    const group = groups.at(-1)!
     this.checkRevision(group.stateRevision)
-    // A version of its own is no reason to refuse a leader with a newer revision.
+    // A group without changes is no reason to refuse a leader with a newer revision.
     const revision = Math.min(group.revision, this.#ports.maxRevision)
-    const changes = Object.freeze(group.changes.map(unpackValue))
+    const changes = Object.freeze(groups.flatMap((each) => each.changes).map(unpackValue))
     const results = await this.change('apply', group, () =>
       this.data.apply(changes, group.bytes.slice(), revision),
     )
-    this.history.add(group)
-    this.#ports.metrics.add('shard_groups', 1)
+    for (const each of groups) this.history.add(each)
+    this.#ports.metrics.add('shard_groups', groups.length)
     return results
   }
 

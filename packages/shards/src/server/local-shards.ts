@@ -12,7 +12,7 @@ import { callStorage } from '../replica/stored-replica.ts'
 import type { ShardStorage } from '../storage.ts'
 
 /** The calls of the storage that open or remove replicas at once. */
-const atOnce = 8
+const atOnce = 32
 /** The lost replicas in one request to the controller. */
 const lossesInBatch = 1_000
 
