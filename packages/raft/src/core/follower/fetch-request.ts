@@ -1,6 +1,9 @@
 import type { FetchRequest } from '../../messages.ts'
 import type { Replica } from '../state/replica.ts'
 
+/** The hold that a voter allows after a failed fetch. It is not 0, which would tell the leader that the voter has given up on it. */
+export const retryWaitMs = 1
+
 /** The fetch this node would send now: it acknowledges what is durable here, and nothing else. */
 export function fetchRequest(replica: Replica, maxWaitMs: number, readRound = 0): FetchRequest {
   const fetchOffset = replica.log.durableEndOffset

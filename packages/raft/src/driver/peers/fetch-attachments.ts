@@ -1,6 +1,7 @@
 import { type Cancel, encodedBytes } from '@quorate/base'
 import { within } from '@quorate/base/internal'
 import { type AttachmentHandler, type Attachments, maxAttachmentBytes } from '../../attachments.ts'
+import { retryWaitMs } from '../../core/follower/fetch-request.ts'
 import { RaftError } from '../../errors.ts'
 import type { FetchRequest, FetchResponse, NodeId, RaftResponse } from '../../messages.ts'
 import type { NodeOptions } from '../../options.ts'
@@ -11,6 +12,8 @@ const maxWaiting = 64
 
 /** An attachment of this size fits the part of a frame that is left for headers. */
 const headroomBytes = 4_096
+
+type Options = Pick<NodeOptions, 'clock' | 'fetchMaxWaitMs' | 'fetchTimeoutMs' | 'logger' | 'maxPayloadBytes'>
 
 interface Waiting {
   readonly to: NodeId
@@ -32,14 +35,14 @@ interface Fetch {
 
 /** Adds attachments to fetches and their responses. To the core this looks like a network that duplicates and delays messages. */
 export class FetchAttachments implements Attachments {
-  readonly #options: Pick<NodeOptions, 'clock' | 'fetchTimeoutMs' | 'logger' | 'maxPayloadBytes'>
+  readonly #options: Options
   readonly #waiting = new Set<Waiting>()
   /** The latest fetch, until its response arrives. */
   #open: Fetch | undefined
   #handler: AttachmentHandler | undefined
   #stopError: Error | undefined
 
-  constructor(options: Pick<NodeOptions, 'clock' | 'fetchTimeoutMs' | 'logger' | 'maxPayloadBytes'>) {
+  constructor(options: Options) {
     this.#options = options
   }
 
@@ -57,7 +60,8 @@ export class FetchAttachments implements Attachments {
     const waiting: Waiting = { to, bytes: new Uint8Array(attachment), resolve, reject, cancelTimer }
     this.#waiting.add(waiting)
     // The leader may be holding that fetch, and releases it when it is sent again.
-    if (this.#open?.to === to && this.#open.carried === undefined) this.#transmit(this.#open)
+    const open = this.#open
+    if (open?.to === to && open.carried === undefined && this.#mayCarry(open)) this.#transmit(open)
     return promise
   }
 
@@ -115,7 +119,7 @@ export class FetchAttachments implements Attachments {
 
   #transmit(fetch: Fetch): void {
     const { to, request } = fetch
-    const carried = (fetch.carried = this.#takeFor(to))
+    const carried = (fetch.carried = this.#mayCarry(fetch) ? this.#takeFor(to) : undefined)
     fetch.send(carried === undefined ? request : { ...request, attachment: carried.bytes }).then(
       (response) => {
         if (!this.#ends(fetch, carried)) return
@@ -130,6 +134,11 @@ export class FetchAttachments implements Attachments {
         carried?.reject(unanswered(to, String(error)))
       },
     )
+  }
+
+  /** The handler gets half of the hold, which for a voter's retry is too short. The next fetch follows at once. */
+  #mayCarry({ request: { maxWaitMs } }: Fetch): boolean {
+    return maxWaitMs !== retryWaitMs || maxWaitMs === this.#options.fetchMaxWaitMs
   }
 
   /** Of a fetch that was sent again, only the second outcome counts. */
