@@ -46,7 +46,7 @@ export async function serveClients(
           ...leadership,
           takesOver: turns?.takesOver === true,
           maxFrameBytes: ordering.maxFrameBytes,
-          ask: ordering.ask.bind(ordering),
+          ask: turns?.relay.bind(turns) ?? ordering.ask.bind(ordering),
         }
         const endsTurn = turns !== undefined && leadership.isOwn && termOf(message) === leadership.term
         const response = (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker, path)

@@ -5,7 +5,7 @@ import type { Leader } from './entry-codec.ts'
 const maxTurnMs = 250
 
 /**
- * The time between a takeover and the new leader's next entry, in which no other node takes over for a client.
+ * The time between a takeover for a client and the new leader's next entry, in which no other node takes over for a client.
  *
  * A command is valid in one term only, so a client must send it again to the node that has taken over for it. Without this
  * wait, the clients of two nodes could keep deposing each other's leader before either has returned.
@@ -24,7 +24,12 @@ export class ClientTurn {
 
   /** An entry was read while `previous` led. @param leader - the one that the entry names, if it begins a term */
   onEntry(previous: Leader | undefined, leader: Leader | undefined): void {
-    const isTakeover = leader !== undefined && ![0, leader.nodeId].includes(previous?.nodeId ?? 0)
-    this.#endMs = isTakeover ? this.#clock.now() + maxTurnMs : -Infinity
+    const begins = leader !== undefined && leader.isForItself !== true && isTakeover(previous, leader.nodeId)
+    this.#endMs = begins ? this.#clock.now() + maxTurnMs : -Infinity
   }
+}
+
+/** Whether a term of `nodeId` deposes another node. */
+export function isTakeover(previous: Leader | undefined, nodeId: number): boolean {
+  return ![0, nodeId].includes(previous?.nodeId ?? 0)
 }

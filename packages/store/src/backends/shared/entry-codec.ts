@@ -15,6 +15,8 @@ export interface Leader {
    * `RollbackRepair`. Releases up to 0.4 take both for ordinary leaders.
    */
   readonly role?: (typeof roles)[number]
+  /** It has no role, and has replaced another node without a client's command: see `ClientTurn`. Releases up to 0.11 ignore this. */
+  readonly isForItself?: boolean
 }
 
 /** The decoded content of an entry. */
@@ -30,6 +32,8 @@ export interface EntryContent {
 const version = 1
 /** By the value of the field `leads`, from 1. */
 const roles = [undefined, 'stand-in', 'advancing'] as const
+/** The value of `leads` for {@link Leader.isForItself}. */
+const leadsForItself = 4
 
 /** A heartbeat has at most this many bytes, and an entry with a batch has more. */
 export const maxHeartbeatBytes = 10
@@ -41,8 +45,7 @@ export const batchOverhead = 8
 export function encodeEntry({ previous, leader, batches }: EntryContent): Uint8Array {
   const bytes = batches.reduce((sum, batch) => sum + batch.length + batchOverhead, 0)
   const out = new ByteWriter(bytes + 64)
-  for (const number of [version, previous, leader === undefined ? 0 : 1 + roles.indexOf(leader.role)])
-    writeVarint(out, number)
+  for (const number of [version, previous, leadsOf(leader)]) writeVarint(out, number)
   if (leader !== undefined) {
     writeVarint(out, leader.term)
     writeVarint(out, leader.nodeId)
@@ -60,15 +63,29 @@ export function decodeEntry(bytes: Uint8Array): EntryContent {
     throw new RangeError(`the entry has version ${written}; this release reads version ${version}`)
   const previous = reader.varint()
   const leads = reader.varint()
-  const leader = leads === 0 ? undefined : decodeLeader(reader, roles[leads - 1])
+  const leader = leads === 0 ? undefined : decodeLeader(reader, leads)
   const batches: Uint8Array[] = []
   while (reader.left > 0) batches.push(reader.take(reader.varint()))
   return { previous, leader, batches }
 }
 
-function decodeLeader(reader: VarintReader, role: Leader['role']): Leader {
+function leadsOf(leader: Leader | undefined): number {
+  if (leader === undefined) return 0
+  return leader.role === undefined && leader.isForItself === true
+    ? leadsForItself
+    : 1 + roles.indexOf(leader.role)
+}
+
+function decodeLeader(reader: VarintReader, leads: number): Leader {
+  const role = roles[leads - 1]
   const term = reader.varint()
   const nodeId = reader.varint()
   const address = Buffer.from(reader.take(reader.varint())).toString()
-  return { term, nodeId, address: address === '' ? undefined : address, ...(role && { role }) }
+  return {
+    term,
+    nodeId,
+    address: address === '' ? undefined : address,
+    ...(role && { role }),
+    ...(leads === leadsForItself && { isForItself: true }),
+  }
 }

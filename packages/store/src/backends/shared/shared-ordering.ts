@@ -17,7 +17,7 @@ import type {
   ReleaseFeature,
 } from '../../protocol/ordering.ts'
 import { BatchQueue } from './batch-queue.ts'
-import { ClientTurn } from './client-turn.ts'
+import { ClientTurn, isTakeover } from './client-turn.ts'
 import { batchOverhead, type EntryContent, type Leader } from './entry-codec.ts'
 import { isGuestEntryId } from './entry-id.ts'
 import { isUnreachable, isWrongNode, LeaderLink } from './leader-link.ts'
@@ -87,6 +87,8 @@ export function sharedListenerOf(ordering: Ordering): SharedOrdering['listener']
 interface Turns {
   /** Whether a command would make this node replace the leader, instead of forwarding it. */
   readonly takesOver: boolean
+  /** As `Ordering.ask`, for the message of a client. */
+  relay(leaderId: number, request: Uint8Array): Promise<Uint8Array>
   /** This node has responded to a client's command as the leader. */
   endTurn(): void
 }
@@ -128,6 +130,7 @@ class SharedOrdering implements Ordering {
   /** Whether this node is trying to take over, and how often it has tried. */
   #claims = false
   #claimTries = 0
+  #claimsForClient = false
   #isHeartbeatDue = false
 
   /** When the last entry was read, and when the last notification arrived. */
@@ -257,7 +260,15 @@ class SharedOrdering implements Ordering {
     }
   }
 
-  async ask(leaderId: number, request: Uint8Array): Promise<Uint8Array> {
+  ask(leaderId: number, request: Uint8Array): Promise<Uint8Array> {
+    return this.#ask(leaderId, request, false)
+  }
+
+  relay(leaderId: number, request: Uint8Array): Promise<Uint8Array> {
+    return this.#ask(leaderId, request, true)
+  }
+
+  async #ask(leaderId: number, request: Uint8Array, isForClient: boolean): Promise<Uint8Array> {
     const reader = this.#opened
     const { leader } = reader
     if (leader?.nodeId !== leaderId) throw noLongerLeader(leaderId)
@@ -273,9 +284,11 @@ class SharedOrdering implements Ordering {
     } catch (error) {
       // A node that has a command and cannot reach the leader takes over.
       const isAway = isUnreachable(error) && !this.#proof.isBlocked
-      const yields =
-        request[0] === messageType.audit || (request[0] === messageType.onBehalf && this.#turn.isRunning)
-      if (reader.leader === leader && isAway && !yields) this.#claim()
+      const yields = request[0] === messageType.audit || (isForClient && this.#turn.isRunning)
+      if (reader.leader === leader && isAway && !yields) {
+        this.#claimsForClient ||= isForClient
+        this.#claim()
+      }
       throw error
     }
   }
@@ -462,7 +475,7 @@ class SharedOrdering implements Ordering {
     if (this.#leads) this.#pauses.end()
     this.#told = leader
     if (this.#leads) this.#pauses.begin()
-    this.#claims = false
+    this.#claims = this.#claimsForClient = false
     this.#claimTries = 0
     const { term = 0, nodeId = 0, role } = leader ?? {}
     const leaderId = nodeId === 0 || role === 'advancing' ? undefined : nodeId
@@ -498,7 +511,8 @@ class SharedOrdering implements Ordering {
     const term = this.#opened.last.number + 1
     if ((this.#claims ||= this.#mustAdvance)) {
       const role = this.#repair?.isDue === true ? 'advancing' : this.#isFit ? undefined : 'stand-in'
-      return { leader: { term, nodeId: this.nodeId, address: this.#address, role }, batches: [] }
+      const isForItself = !this.#claimsForClient && isTakeover(this.#told, this.nodeId)
+      return { leader: { term, nodeId: this.nodeId, address: this.#address, role, isForItself }, batches: [] }
     }
     if (this.#told?.nodeId !== this.nodeId)
       return this.#proof.takeMark(term) ? { batches: [], isMark: true } : undefined
