@@ -7,8 +7,24 @@ import { StoreError } from '../errors.ts'
  * @throws STORE_NOT_AUTHORIZED if `error` is such a refusal
  */
 export function assertAuthorized(error: unknown): void {
-  if (errorCode(error) !== 'RPC_NOT_AUTHORIZED') return
-  throw new StoreError('STORE_NOT_AUTHORIZED', (error as Error).message, {}, { cause: error })
+  if (errorCode(error) === 'RPC_NOT_AUTHORIZED' && !isRelayRefusal(error)) throw notAuthorized(error as Error)
+}
+
+/** STORE_NOT_AUTHORIZED */
+export function notAuthorized(cause: Error): StoreError {
+  return new StoreError('STORE_NOT_AUTHORIZED', cause.message, {}, { cause })
+}
+
+/** Part of the protocol: clients recognize this text. */
+export const relayRefusal = 'the leader refuses the node that forwards this request'
+
+/** Whether the node that was asked lacks a right, and not its caller. Release 0.11 reports that as RPC_NOT_AUTHORIZED. */
+export function isRelayRefusal(error: unknown): error is Error {
+  const code = errorCode(error)
+  return (
+    (code === 'NODE_NOT_READY' || code === 'RPC_NOT_AUTHORIZED') &&
+    (error as Error).message.includes(relayRefusal)
+  )
 }
 
 const accessCodes: ReadonlySet<string | undefined> = new Set([

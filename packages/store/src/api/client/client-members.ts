@@ -1,6 +1,7 @@
-import type { Clock } from '@quorate/base'
+import { type Clock, errorCode } from '@quorate/base'
 import type { Address } from '@quorate/transport'
 import { exchange, removeVoter, requestFromLeader } from '../../backends/members/leader-request.ts'
+import { isRelayRefusal, notAuthorized } from '../../protocol/assert-authorized.ts'
 import type { Members } from '../../protocol/members.ts'
 import type { Member } from '../../protocol/quorum-view.ts'
 import type { MembersReply, MembersRequest } from '../../protocol/messages/members-message.ts'
@@ -23,8 +24,8 @@ export type ClientMembers = Omit<Members, 'join' | 'view'>
 
 /** Sends membership requests from a client to the leader. */
 export function clientMembers(options: ClientMembersOptions): ClientMembers {
-  const { leader, send } = options
-  const ask = async (request: MembersRequest): Promise<MembersReply> => {
+  const { leader } = options
+  const ask = async (request: MembersRequest, send: ClientMembersOptions['send']): Promise<MembersReply> => {
     options.signal.throwIfAborted()
     const { address } = leader
     const reply: MembersReply =
@@ -32,8 +33,22 @@ export function clientMembers(options: ClientMembersOptions): ClientMembers {
     if ('elsewhere' in reply) leader.search()
     return reply
   }
-  const asked = (request: MembersRequest): Promise<unknown> =>
-    leader.whileWaiting(requestFromLeader({ ...options, ask }, request))
+  const asked = async (request: MembersRequest): Promise<unknown> => {
+    let refusal: Error | undefined
+    const send: ClientMembersOptions['send'] = (address, bytes) =>
+      options.send(address, bytes).catch((error: unknown) => {
+        if (isRelayRefusal(error)) refusal = error
+        throw error
+      })
+    try {
+      return await leader.whileWaiting(
+        requestFromLeader({ ...options, ask: (sent) => ask(sent, send) }, request),
+      )
+    } catch (error) {
+      // There is a leader, but this client reaches only nodes that may not ask it.
+      throw refusal !== undefined && errorCode(error) === 'STORE_NO_LEADER' ? notAuthorized(refusal) : error
+    }
+  }
   return {
     list: async () => (await asked({ do: 'list' })) as readonly Member[],
     add: async (id, address) => void (await asked({ do: 'add', id, address })),

@@ -1,5 +1,4 @@
 import { errorCode } from '@quorate/base'
-import { RpcError } from '@quorate/transport'
 import type { Asker } from '../../protocol/asker.ts'
 import { inputTooLarge, payloadBytes } from '../../protocol/frame-limit.ts'
 import { failure } from '../../protocol/reply.ts'
@@ -15,7 +14,7 @@ import {
 import { asksForTakeover, encodeLeader } from '../../protocol/messages/leader-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
-import { isAccessRefusal } from '../../protocol/assert-authorized.ts'
+import { isAccessRefusal, relayRefusal } from '../../protocol/assert-authorized.ts'
 
 /** The known leader, and how to reach it. */
 export interface LeaderAccess {
@@ -35,7 +34,7 @@ export interface LeaderAccess {
  * leader, and forwards the leader's requests with the client's principal.
  *
  * @returns nothing for requests that this node serves itself
- * @throws NODE_NOT_READY (retriable) if the leader does not respond; RPC_NOT_AUTHORIZED if this node lacks a right
+ * @throws NODE_NOT_READY (retriable) if the leader does not respond, or refuses this node
  */
 export function answerClient(
   message: Uint8Array,
@@ -106,14 +105,9 @@ async function requestFromLeader(
   try {
     return await ask(leaderId, message)
   } catch (cause) {
-    if (errorCode(cause) === 'RPC_NOT_AUTHORIZED') {
-      const { message: reason, details } = cause as RpcError
-      throw new RpcError(
-        'RPC_NOT_AUTHORIZED',
-        `the leader refuses the node that forwards this request: ${reason}`,
-        details,
-      )
-    }
+    // The client may have the right that this node lacks, so it must try the other nodes.
+    if (errorCode(cause) === 'RPC_NOT_AUTHORIZED')
+      throw nodeNotReady(`${relayRefusal}: ${(cause as Error).message}`, cause)
     const what = isAccessRefusal(cause) ? 'refuses the node that forwards this request' : 'does not respond'
     const why = `the leader, node ${leaderId}, ${what}: ${(cause as Error).message}`
     throw nodeNotReady(why, cause)
