@@ -5,6 +5,9 @@ import type { ReturnPath } from '../../protocol/return-path.ts'
 /** The work between two turns of the event loop, in events: about two milliseconds. A search and every 2 KiB count too. */
 const workPerTurn = 512
 const workPerSearch = 8
+const workPerMs = workPerTurn / 2
+/** The most work in one turn, however busy the event loop is: about 60 ms. */
+const maxWorkPerTurn = 32 * workPerTurn
 const bytesPerWork = 2_048
 /** What a reader counts when its connection has room again. Its page is read later, and all others would wake in vain. */
 const expectedPageBytes = 262_144
@@ -23,20 +26,40 @@ export class ReadPace {
   #work = 0
   /** The group keeps its outer turn for {@link workPerTurn}. Otherwise each small page would wait for a large one of every other group. */
   #hasOuterTurn = false
+  readonly #clock: Pick<Clock, 'now'> | undefined
+  #maxWork = workPerTurn
+  /** The node's offset at the group's first read. */
+  #firstOffset: number | undefined
 
   /**
    * @param isFull - whether the pages that were read must be taken first. Call {@link resume} when they were
-   * @param outer - paces this group together with others
+   * @param outer - paces this group's backlog together with that of others
+   * @param clock - lets the readers work for as long as the rest of the last turn took, so that a busy process does not starve them
    */
-  constructor(timers: Pick<Clock, 'setTimer'>, isFull: () => boolean = () => false, outer?: ReadPace) {
+  constructor(
+    timers: Pick<Clock, 'setTimer'>,
+    isFull: () => boolean = () => false,
+    outer?: ReadPace,
+    clock?: Pick<Clock, 'now'>,
+  ) {
+    this.#clock = clock
     this.#outer = outer
     this.timers = timers
     this.#isFull = isFull
   }
 
+  /**
+   * Whether a read after the offset `after` is of events that are older than this group. Only those share the outer pace: writes
+   * have no limit, so under any common one, enough readers of new events would fall behind forever.
+   */
+  isBacklog(after: number, offset: number): boolean {
+    return after < (this.#firstOffset ??= offset)
+  }
+
   /** Waits for the reader's turn, and for room on its connection, if it must. Unless that fails, the reader then calls {@link leave}. */
-  enter(path?: ReturnPath): Promise<void> | undefined {
+  enter(path?: ReturnPath, isBacklog: boolean = true): Promise<void> | undefined {
     const turn = this.#enter()
+    if (this.#outer !== undefined && !isBacklog) return turn
     if (this.#outer !== undefined) return turn?.then(() => this.#enterOuter()) ?? this.#enterOuter()
     return path !== undefined && (turn !== undefined || path.gate.isBlocked)
       ? this.#withRoom(turn, path)
@@ -72,7 +95,7 @@ export class ReadPace {
     for (const entry of entries) work += 1 + ('record' in entry ? entry.record.length / bytesPerWork : 0)
     this.#work += work
     const outer = this.#outer
-    if (outer !== undefined) {
+    if (outer !== undefined && this.#hasOuterTurn) {
       outer.#work += work
       this.#hasOuterTurn = this.#work < workPerTurn && this.#queue.length > 0 && !this.#isFull()
       if (!this.#hasOuterTurn) outer.#endTurn()
@@ -81,9 +104,14 @@ export class ReadPace {
   }
 
   #endTurn(): void {
-    if (this.#work < workPerTurn) return this.#next()
+    if (this.#work < this.#maxWork) return this.#next()
     this.#work = 0
-    void afterOthers().then(() => this.#next())
+    const yieldedMs = this.#clock?.now() ?? 0
+    void afterOthers().then(() => {
+      const othersMs = (this.#clock?.now() ?? 0) - yieldedMs
+      this.#maxWork = Math.min(maxWorkPerTurn, Math.max(workPerTurn, othersMs * workPerMs))
+      this.#next()
+    })
   }
 
   resume(): void {

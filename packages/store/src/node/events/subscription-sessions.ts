@@ -47,13 +47,13 @@ export class SubscriptionSessions {
   readonly #options: SubscriptionSessionsOptions
   readonly #sessions = new Map<string, Session>()
   readonly #room: Room
-  /** Otherwise each session would read a page in the same turn of the event loop. */
+  /** Otherwise each session that catches up would read a page in the same turn of the event loop. */
   readonly #pace: ReadPace
   #isClosed = false
 
   constructor(options: SubscriptionSessionsOptions) {
     this.#options = options
-    this.#pace = new ReadPace(options.clock)
+    this.#pace = new ReadPace(options.clock, undefined, undefined, options.clock)
     this.#room = { bytes: options.maxBytes ?? 268_435_456 }
   }
 

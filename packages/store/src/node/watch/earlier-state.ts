@@ -22,7 +22,7 @@ export interface EarlierStateSource {
 }
 
 /** The bytes of records that are folded between two turns of the event loop. */
-export const bytesPerTurn = 32_768
+export const bytesPerTurn = 65_536
 
 /**
  * Rebuilds the state at an applied `offset` from a snapshot, or from the beginning, and the log after it. Its indexes are postponed.

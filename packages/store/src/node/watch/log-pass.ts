@@ -1,7 +1,6 @@
 import { afterOthers } from '@quorate/base'
 import { splitRecords } from '../../schema/record.ts'
 import type { State } from '../../state-machine/image/state.ts'
-import { bytesPerTurn } from './earlier-state.ts'
 import { type PastRecords, readRecords, type RecordSource } from './read-records.ts'
 import type { RefoldedStates } from './refolded-states.ts'
 
@@ -44,6 +43,8 @@ interface Begun {
 
 /** Bytes of records from the log that end a change. A subscriber that is further behind gets several. */
 const maxChangeBytes = 4_194_304
+/** Reading records costs a small part of folding them, which yields by itself. */
+const readBytesPerTurn = 1_048_576
 /** Without an earlier image, a change cannot be split. This many bytes of records are the most that it carries. */
 const maxResetBytes = 134_217_728
 
@@ -99,7 +100,7 @@ export class LogPass {
       }
       if (this.#bytes - (this.begun[0]?.bytes ?? Infinity) >= maxBytes)
         await this.#end(({ wanted, bytes }) => wanted.isWhole !== true && this.#bytes - bytes >= maxBytes)
-      if (this.#bytes - yieldedAt >= bytesPerTurn) {
+      if (this.#bytes - yieldedAt >= readBytesPerTurn) {
         yieldedAt = this.#bytes
         await this.#rest()
       }
