@@ -5,6 +5,7 @@ import type { InternalReader } from '@quorate/store/internal'
 import { RpcError } from '@quorate/transport'
 import type { Broker } from './broker-api.ts'
 import type { ControllerChannel } from './controller-channel.ts'
+import type { DeltaPublisher } from './delta-applier/publisher.ts'
 import { deltaApplierReader } from './delta-applier/store-reader.ts'
 import { BrokerError, type BrokerErrorCode, metadataRestored } from './errors.ts'
 import { RepeatedRequest } from './repeated-request.ts'
@@ -57,6 +58,8 @@ export class ClusterBroker implements Broker {
   readonly #logger: Logger
   readonly #partitions: PartitionTable
   readonly #current: LocalPartitions
+  /** Undefined without the application's publishers. */
+  readonly #ahead: CurrentPartitions | undefined
   readonly #options: ParsedBrokerOptions
   readonly #progress: ReaderProgress
   readonly #displacement: Displacement
@@ -132,8 +135,10 @@ export class ClusterBroker implements Broker {
     })
     const newest = (): typeof store.image | undefined =>
       this.#stopping.signal.aborted || this.#hasLostOrigin ? undefined : store.image
+    this.#ahead =
+      options.publishers.length > 0 ? new CurrentPartitions(id, this.#partitions, newest) : undefined
     this.#current = this.#displacement.partitions(
-      options.publishers.length > 0 ? new CurrentPartitions(id, this.#partitions, newest) : this.#partitions,
+      this.#ahead ?? this.#partitions,
       () => newest() ?? this.#partitions.image!,
     )
     this.#records = this.#replicaManager(options, () => directories.send())
@@ -273,10 +278,11 @@ export class ClusterBroker implements Broker {
   /** A reader that calls the controller comes late, so that the others do not wait for it. */
   #readers(directories: DirectoryAssignments): InternalReader<Controller>[] {
     const { id: brokerId, clock, publishers: own, readers, isCaughtUp } = this.#options
+    const watched = (one: DeltaPublisher): DeltaPublisher => this.#ahead?.watch(one) ?? one
     const publishers = [
       this.#partitions,
-      this.#records?.publisher,
-      ...own,
+      this.#records && watched(this.#records.publisher),
+      ...own.map(watched),
       this.#suspensions,
       this.#confirmed,
     ].flatMap((one) => (one === undefined ? [] : this.#displacement.publisher(one)))
@@ -284,7 +290,11 @@ export class ClusterBroker implements Broker {
     const all: (InternalReader<Controller> | undefined)[] = [
       isCaughtUp && { name: 'origin of the metadata', read: () => this.#beforePublishers() },
       this.#shards && {
-        ...deltaApplierReader({ brokerId, clock, publishers: [this.#displacement.publisher(this.#shards)] }),
+        ...deltaApplierReader({
+          brokerId,
+          clock,
+          publishers: [this.#displacement.publisher(watched(this.#shards))],
+        }),
         name: this.#shards.name,
       },
       // The first image opens every log, and the broker is not ready until then.

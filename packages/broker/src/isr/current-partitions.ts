@@ -1,5 +1,5 @@
 import type { ControllerImage } from '@quorate/controller'
-import { deltaBetween } from '@quorate/controller/fold'
+import { deltaBetween, imageOffset } from '@quorate/controller/fold'
 import {
   isReplica,
   type LocalPartition,
@@ -7,19 +7,48 @@ import {
   type LocalPartitions,
   localPartitionsIn,
 } from '../delta-applier/local-partitions.ts'
+import type { DeltaPublisher } from '../delta-applier/publisher.ts'
 import type { PartitionTable } from './partition-table.ts'
 
-/** A broker's partitions in the newest image. The partition table shares the queue of the publishers, and so can be far behind. */
+/**
+ * A broker's partitions. They are those of the partition table, so that a synchronous publisher has seen each of them. The table
+ * shares the queue of the publishers, so while one of their calls is pending or has failed, they are those of the newest image.
+ */
 export class CurrentPartitions implements LocalPartitions {
   readonly #brokerId: number
   readonly #table: PartitionTable
   readonly #newest: () => ControllerImage | undefined
+  /** The publishers whose last call has not succeeded. */
+  readonly #unfinished = new Set<DeltaPublisher>()
+  /** The newest image that was shown ahead of the table. The view must not go back when a slow call ends. */
+  #ahead: ControllerImage | undefined
 
   /** @param newest - returns `undefined` once the broker no longer follows the metadata */
   constructor(brokerId: number, table: PartitionTable, newest: () => ControllerImage | undefined) {
     this.#brokerId = brokerId
     this.#table = table
     this.#newest = newest
+  }
+
+  /** Wraps a publisher that may hold up the table. */
+  watch(inner: DeltaPublisher): DeltaPublisher {
+    const finish = (): void => void this.#unfinished.delete(inner)
+    return {
+      name: inner.name,
+      scansImage: inner.scansImage === true,
+      publish: (changes, options) => {
+        let result: void | Promise<void>
+        try {
+          result = inner.publish(changes, options)
+        } catch (error) {
+          this.#unfinished.add(inner)
+          throw error
+        }
+        if (result === undefined) return finish()
+        this.#unfinished.add(inner)
+        return Promise.resolve(result).then(finish)
+      },
+    }
   }
 
   get size(): number {
@@ -41,6 +70,12 @@ export class CurrentPartitions implements LocalPartitions {
 
   /** Before the table's first image, the store may still replay its history. */
   get #image(): ControllerImage | undefined {
-    return this.#table.image && (this.#newest() ?? this.#table.image)
+    const { image } = this.#table
+    const newest = image && this.#newest()
+    if (image === undefined || newest === undefined) return image
+    if (this.#unfinished.size > 0) this.#ahead = newest
+    else if (this.#ahead !== undefined && imageOffset(this.#ahead) <= imageOffset(image))
+      this.#ahead = undefined
+    return this.#ahead ?? image
   }
 }
