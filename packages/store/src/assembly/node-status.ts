@@ -78,7 +78,7 @@ export class NodeStatus {
   constructor(options: NodeStatusOptions) {
     this.#options = options
     this.periodic = new PeriodicHealth(options, options.meter)
-    this.parts = new PartHealth(options.engine.definition, () => this.#healthView())
+    this.parts = new PartHealth(options.engine.definition, () => this.#healthView(), options.logger)
     this.#members = new MemberStatuses(options)
     this.#vitals = new Vitals(options)
     const { machine, logger } = options

@@ -117,6 +117,9 @@ export function partitionHealth(): HealthCheck<typeof cluster> {
   const offline = new Survey(leaderless)
   const small = new Survey(belowMinimum)
   return ({ image, nowMs }) => {
+    // A definition may have these tables under other names.
+    if (!['brokers', 'configs', 'partitions', 'topics'].every((name) => name in image))
+      return { gauges: [], troubles: [] }
     const waiting = offline.check(image, nowMs)
     const unwritable = small.check(image, nowMs)
     const named = ({ topicId, partitionId }: Partition, count: number): string =>

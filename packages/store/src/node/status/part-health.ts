@@ -1,3 +1,4 @@
+import type { Logger } from '@quorate/base'
 import type { Definition, Image } from '../../schema/definition/parts.ts'
 import type { Trouble } from '../../problems/problem.ts'
 
@@ -24,7 +25,7 @@ export interface HealthReport {
   readonly troubles: readonly (Trouble | undefined | false)[]
 }
 
-/** A ready node calls it once a second, unless it is an observer. It must be quick, and must not throw or write. */
+/** A ready node calls it once a second, unless it is an observer. It must be quick, and must not write. One that throws reports nothing. */
 export type HealthCheck<D extends Definition = Definition> = (view: HealthView<D>) => HealthReport
 
 /**
@@ -39,25 +40,37 @@ export class PartHealth implements HealthReport {
   troubles: HealthReport['troubles'] = []
   readonly #factories: readonly (() => HealthCheck)[]
   readonly #view: () => HealthView | undefined
+  readonly #logger: Logger
   #checks: readonly HealthCheck[] | undefined
 
   /**
    * @param definition - a program's own state machine has none
    * @param view - returns `undefined` while this node must not report, as when its image may be stale
    */
-  constructor(definition: Definition | undefined, view: () => HealthView | undefined) {
+  constructor(definition: Definition | undefined, view: () => HealthView | undefined, logger: Logger) {
     this.#factories = Object.values(definition ?? {}).flatMap(
       (part) => (Reflect.get(part, createHealthCheck) as (() => HealthCheck) | undefined) ?? [],
     )
     this.#view = view
+    this.#logger = logger
   }
 
   check(): void {
     if (this.#factories.length === 0) return
     const view = this.#view()
     this.#checks ??= this.#factories.map((create) => create())
-    const reports = view === undefined ? [] : this.#checks.map((check) => check(view))
+    const reports = view === undefined ? [] : this.#checks.flatMap((check) => this.#run(check, view) ?? [])
     this.gauges = reports.flatMap(({ gauges }) => gauges)
     this.troubles = reports.flatMap(({ troubles }) => troubles)
+  }
+
+  /** A timer calls this, so an error would end the process. It is no warning, because a check also fails on renamed tables. */
+  #run(check: HealthCheck, view: HealthView): HealthReport | undefined {
+    try {
+      return check(view)
+    } catch (err) {
+      this.#logger.debug({ err }, 'a health check has failed')
+      return undefined
+    }
   }
 }
