@@ -18,11 +18,16 @@ export function warnOfIgnoredSecurity(options: NodeOptions): void {
     logger = warningLogger(['STORE_OPTION_IGNORED']),
   } = options
   for (const [option, used] of Object.entries(replacements))
-    if (Reflect.get(options, option) && options[used] === undefined)
+    if (isSet(Reflect.get(options, option)) && options[used] === undefined)
       childLogger(logger).warn(
         { code: 'STORE_OPTION_IGNORED', option, address },
         `node ${id} at ${address} ignores \`${option}\`; set \`${used}\``,
       )
+}
+
+/** An empty list is the default of a config file, and protects nothing. */
+function isSet(value: unknown): boolean {
+  return Array.isArray(value) ? value.length > 0 : Boolean(value)
 }
 
 /** For a node that is only a broker. */

@@ -91,6 +91,8 @@ function warnOfIgnored(listener: NodeListener, options: ValidOptions): void {
     for (const [name, home] of Object.entries(homes)) {
       const value: unknown = Reflect.get(place, name)
       if (!value || value === inEffect[name]) continue
+      // An empty list is the default of a config file, and protects nothing.
+      if (Array.isArray(value) && value.length === 0) continue
       // Beside its rules, a program may keep its users under that name.
       if (name === 'credentials' && prefix !== '' && !('begin' in Object(value))) continue
       // Its transport may have been built from them.
