@@ -10,8 +10,6 @@ export interface ResponseGate {
   readonly isOpen: boolean
   /** Whether the peer must read first. Unlike {@link isOpen}, it is for a handler that yields to the event loop by itself. */
   readonly isBlocked: boolean
-  /** Whether requests take half of what makes the connection stop reading. No further one may then wait for a later request. */
-  readonly isCrowded: boolean
   /** Whether a request waits with `freesMemory`. */
   readonly holdsResults: boolean
   /** The size to which a response with several results should keep. */

@@ -9,7 +9,6 @@ export interface ConnectionGateOptions {
   readonly turns: ResponseTurns
   readonly buffered: Pick<BufferedBytes, 'isScarce' | 'spareBytes'>
   readonly maxWriteQueueBytes: number
-  readonly isCrowded: () => boolean
 }
 
 /** The share of `maxWriteQueueBytes` at which responses wait. Reading stops only at a half, so Raft's requests still arrive. */
@@ -51,10 +50,6 @@ export class ConnectionGate implements ResponseGate, WaitingConnection {
     const { channel, buffered, maxWriteQueueBytes } = this.#options
     const { queuedBytes } = channel
     return queuedBytes > maxWriteQueueBytes * queueShare || (queuedBytes > ownBytes && buffered.isScarce)
-  }
-
-  get isCrowded(): boolean {
-    return this.#options.isCrowded()
   }
 
   get holdsResults(): boolean {

@@ -122,7 +122,6 @@ t.test('a response may fill a frame beside sixteen clients that each leave one u
     turns: new ResponseTurns(),
     buffered,
     maxWriteQueueBytes: 4 * frameBytes,
-    isCrowded: () => false,
   })
   buffered.change(16 * frameBytes)
   t.ok(gate.roomBytes >= frameBytes)

@@ -24,18 +24,20 @@ export function nodeCaller(
   { engine, ordering, clock, random, commandTimeoutMs, limits }: StoreNodeOptions<any>,
   { meter, tracer, migrations, offset, answer, beforeSending }: CallingParts,
 ): Caller {
-  const forward = forwardThrough(
+  const { forward, close } = forwardThrough(
     ordering,
     engine,
     () => meter?.add('store_forwarded_commands', 1),
     () => tracer.wantsTimes,
     limits.maxFrameBytes,
+    clock,
   )
   return new Caller({
     clock,
     random,
     timeoutMs: commandTimeoutMs,
     offset,
+    onClose: close,
     explain: () => {
       const text = healthOf(ordering)?.whyNoLeader?.()
       if (text !== undefined) return { text, cause: undefined }

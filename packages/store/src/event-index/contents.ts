@@ -56,6 +56,8 @@ export interface IndexContents {
   readonly saved: unknown
   /** Bytes that wait for a flush. */
   readonly bufferedBytes: number
+  /** The number of synchronous reads of its storage so far. */
+  readonly reads: number
   readonly checkpoints: CheckpointStore
   /** Receipts are numbered from 1, in the order of the log. */
   readonly receiptCount: number

@@ -43,6 +43,11 @@ export class EventIndex {
     return this.#contents.bufferedBytes
   }
 
+  /** See `IndexContents.reads`. */
+  get reads(): number {
+    return this.#contents.reads
+  }
+
   /** The checkpoints of projections. They are discarded with the index. */
   get checkpoints(): CheckpointStore {
     return this.#contents.checkpoints

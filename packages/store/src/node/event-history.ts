@@ -37,6 +37,7 @@ import type { EventReader } from '../client/events/event-reader.ts'
 import { HistoryExport } from './events/history-export.ts'
 import { HistoryRequester } from './events/history-requester.ts'
 import { NodePages } from './events/node-pages.ts'
+import { ReadTurns } from '../event-index/read-turns.ts'
 import type { ReadPace } from './events/read-pace.ts'
 import { RecordedEvents } from './events/recorded-events.ts'
 import { HistoryKeeper, type TermPurges } from './rewrite/history-keeper.ts'
@@ -89,6 +90,7 @@ export class EventHistory {
   readonly sessions: SubscriptionSessions
   readonly #options: EventHistoryOptions
   readonly #pages: NodePages
+  readonly #reads: ReadTurns
   readonly #logger: Logger
   readonly #closed = new AbortController()
   /** This node has the option, or as the leader it was asked by one that has. */
@@ -167,7 +169,9 @@ export class EventHistory {
         (replica.history?.generations?.next?.copied ?? 0) +
         (indexer?.successorProgress ?? 0),
     })
+    this.#reads = new ReadTurns(() => indexer?.index?.reads ?? 0)
     this.entities = new EntityCache({
+      reads: this.#reads,
       catalog,
       clock,
       logger,
@@ -273,7 +277,15 @@ export class EventHistory {
     const maxEventBytes = payloadBytes(limits.maxFrameBytes)
     return (this.#checks =
       indexer &&
-      new CallChecks({ ...parts, ...recorded, engine, indexer, maxEventBytes, cache: this.entities }))
+      new CallChecks({
+        ...parts,
+        ...recorded,
+        engine,
+        indexer,
+        maxEventBytes,
+        cache: this.entities,
+        reads: this.#reads,
+      }))
   }
 
   /** `executor` is given if this node leads. */

@@ -125,10 +125,19 @@ export interface Recipient {
 export interface Bundle {
   /** It has had its response, and ignores further replies. */
   readonly isOver: boolean
-  /** Whether its transport tells when it would stop reading. Otherwise a deferred command could block the request that makes room for it. */
+  /** Whether its transport tells when a response has room. Otherwise deferring a command would only move its result to that transport's queue. */
   readonly mayWait: boolean
   /** One of its commands waits until the caller has collected earlier results. */
-  deferred(): void
+  deferred(deferral: Deferral): void
+}
+
+/** The wait of one command for room for its result. */
+export interface Deferral {
+  readonly sequence: number
+  /** When a result of its session last was computed or sent. Undefined once the wait is over. */
+  window: { readonly movedMs: number } | undefined
+  /** When a message last returned the command to its caller. */
+  returnedMs: number
 }
 
 /** The reply that `send` passes to its recipient. */

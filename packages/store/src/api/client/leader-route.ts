@@ -47,7 +47,7 @@ export class LeaderRoute {
       ask: (address) => this.#noted(address, nodes.leaderAt(address)),
       onFound: (...found) => this.#found(...found),
     })
-    this.#forwarder = new Forwarder((id, request) => this.#ask(id, request), undefined, maxFrameBytes)
+    this.#forwarder = new Forwarder((id, request) => this.#ask(id, request), undefined, maxFrameBytes, clock)
     this.#caller = new Caller({
       clock,
       random,
@@ -93,6 +93,7 @@ export class LeaderRoute {
 
   close(why: StoreError): void {
     this.#finder.close()
+    this.#forwarder.close()
     this.#caller.close(why)
   }
 

@@ -2,7 +2,7 @@ import { type Cancel, type Clock, Turn } from '@quorate/base'
 import { largeResultBytes } from '@quorate/base/internal'
 import { payloadBytes } from '../../protocol/frame-limit.ts'
 import { type BundledReply, encodeReplies } from '../../protocol/messages/command-messages.ts'
-import type { Bundle, CommandRequest, Reply } from '../../protocol/reply.ts'
+import type { Bundle, CommandRequest, Deferral, Reply } from '../../protocol/reply.ts'
 import type { ReturnPath } from '../../protocol/return-path.ts'
 
 /** Options of a {@link BundleResponse}. */
@@ -15,8 +15,10 @@ export interface BundleOptions {
 }
 
 const pending: BundledReply = { kind: 'pending' }
-/** The sender repeats a pending command at once, with its input, so this is the pace of that loop. */
-const crowdedWaitMs = 50
+/** How long deferred commands hold their request while no result of their session moves. It grows with the cost of sending them again. */
+const minHoldMs = 50
+const maxHoldMs = 250
+const inputBytesPerMs = 4_096
 
 /** Collects the replies to one message of a `Forwarder`. A large result is copied only into the response that carries it. */
 export class BundleResponse implements Bundle {
@@ -29,6 +31,9 @@ export class BundleResponse implements Bundle {
   readonly #replies: BundledReply[]
   #hasLarge = false
   #cancelWait: Cancel | undefined
+  /** By sequence, which a message can have twice. */
+  #deferrals: Map<number, Deferral> | undefined
+  #sequenceCount: number | undefined
 
   constructor(
     requests: readonly CommandRequest[],
@@ -52,11 +57,35 @@ export class BundleResponse implements Bundle {
     this.#turn.touch()
   }
 
-  deferred(): void {
-    // The request that collects the earlier results may be behind this one, so the connection must keep reading.
-    const { path, clock } = this.#options
-    if (path?.gate.isCrowded === true && this.#respond !== undefined)
-      this.#cancelWait ??= clock.setTimer(crowdedWaitMs, () => this.#endTurn())
+  deferred(deferral: Deferral): void {
+    if (this.#respond === undefined) return
+    this.#sequenceCount ??= new Set(this.#requests.map(({ sequence }) => sequence)).size
+    const { size } = (this.#deferrals ??= new Map()).set(deferral.sequence, deferral)
+    if (size === this.#sequenceCount && this.#cancelWait === undefined) this.#returnIfStalled()
+  }
+
+  /**
+   * A message of nothing but deferred commands gets a reply only after another request has collected earlier results. Any limit
+   * on the way may keep that request behind this one, so this one is returned once the results stand still. Callers up to
+   * release 0.11 repeat it at once, so the same wait also follows each return.
+   */
+  #returnIfStalled(): void {
+    const { clock } = this.#options
+    this.#cancelWait = undefined
+    let sinceMs = -Infinity
+    const deferrals = [...this.#deferrals!.values()]
+    for (const { window, returnedMs } of deferrals) {
+      if (window === undefined) return
+      sinceMs = Math.max(sinceMs, window.movedMs, returnedMs)
+    }
+    const bytes = this.#requests.reduce((sum, { input }) => sum + input.length, 0)
+    const leftMs = sinceMs + Math.min(maxHoldMs, minHoldMs + bytes / inputBytesPerMs) - clock.now()
+    if (leftMs > 0) {
+      this.#cancelWait = clock.setTimer(Math.ceil(leftMs), () => this.#returnIfStalled())
+      return
+    }
+    for (const deferral of deferrals) deferral.returnedMs = clock.now()
+    this.#turn.touch()
   }
 
   #endTurn(): void {

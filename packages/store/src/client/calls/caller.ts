@@ -43,6 +43,8 @@ export interface CallerOptions {
   readonly pausedUntilMs?: () => number
   /** How often a client has noticed that it uses another store. @default the caller is a node, and stays in its store */
   readonly storeChanges?: () => number
+  /** No call waits for a reply any more. */
+  readonly onClose?: () => void
   /** Sends a command to the leader. */
   readonly send: (leaderId: number, request: CommandRequest, recipient: Recipient) => void
 }
@@ -173,6 +175,7 @@ export class Caller {
   close(why: StoreError): void {
     this.#closed = why
     this.#timer.cancel()
+    this.#options.onClose?.()
     for (const cancel of this.#retries) cancel()
     for (const call of this.#calls) {
       if (call.answered !== undefined) this.#resolve(call)

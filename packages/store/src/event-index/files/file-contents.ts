@@ -136,6 +136,10 @@ export class FileContents implements IndexContents {
     this.#receipts.replay(state.sorted.receipts, this.#recent)
   }
 
+  get reads(): number {
+    return this.#sorted.blocks.reads + this.#events.frames.reads + this.#receipts.frames.reads
+  }
+
   get bufferedBytes(): number {
     return this.#events.frames.bufferedBytes + this.#receipts.frames.bufferedBytes
   }

@@ -44,6 +44,8 @@ const scanBytes = 262_144
 
 /** A sequence of checksummed frames in append-only files. Reads see a frame at once, block the event loop, and throw `DamagedError`. */
 export class FrameFiles {
+  /** Counts the reads from files. */
+  reads = 0
   readonly #kind: string
   readonly #options: FrameFilesOptions
   #segments: readonly Segment[]
@@ -197,7 +199,10 @@ export class FrameFiles {
     const pending = start >= this.#buffered.start ? this.#buffered : this.#writing
     if (pending !== undefined && start >= pending.start)
       pending.out.bytes.copy(bytes, 0, start - pending.start, end - pending.start)
-    else this.#options.files.read(segment.name, start - segment.start, bytes)
+    else {
+      this.reads += 1
+      this.#options.files.read(segment.name, start - segment.start, bytes)
+    }
     return bytes
   }
 

@@ -67,6 +67,10 @@ export class KeyValueContents implements IndexContents {
     return this.#flushes.saved
   }
 
+  get reads(): number {
+    return this.#storage.reads
+  }
+
   get bufferedBytes(): number {
     return this.#storage.bufferedBytes + this.#postings.bufferedBytes
   }

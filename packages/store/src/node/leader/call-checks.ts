@@ -1,5 +1,6 @@
 import { anonymous } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
+import type { ReadTurns } from '../../event-index/read-turns.ts'
 import type { Call } from '../../protocol/history/call-options.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
 import { TagWriter } from '../../protocol/history/stored-tags.ts'
@@ -20,6 +21,7 @@ export interface CallChecksOptions extends EraserOptions, LeaderEntitiesOptions 
   readonly waitMs: number
   /** Without one, every caller may name any principal, so a node's own calls count as anonymous. */
   readonly hasAuthorization: boolean
+  readonly reads: ReadTurns
 }
 
 const noBytes = new Uint8Array()
@@ -27,6 +29,7 @@ const noBytes = new Uint8Array()
 /** Enforces the options of calls on the leader, for one term: retries first, then conditions, then erasures. */
 export class CallChecks {
   readonly entities: LeaderEntities
+  readonly reads: ReadTurns
   readonly #options: CallChecksOptions
   readonly #uncommitted = new UncommittedEvents()
   /** The calls in flight, by their idempotency keys. */
@@ -38,6 +41,7 @@ export class CallChecks {
 
   constructor(options: CallChecksOptions) {
     this.#options = options
+    this.reads = options.reads
     this.#conditions = new ConditionCheck(options, this.#uncommitted)
     this.eraser = new Eraser(options, this.#conditions, this.#uncommitted)
     this.entities = new LeaderEntities(options, this.#uncommitted, this.eraser)
@@ -83,11 +87,13 @@ export class CallChecks {
     }
     try {
       this.#uncommitted.retain(committed(), newest)
-      const verdict =
-        firstResult(index, checked.hashes, now) ??
-        (condition && this.eraser.checkAfter(index, condition, checked)) ??
-        (condition && this.#conditions.check(index, condition, checked, newest)) ??
-        (erase && this.eraser.resolve(index, pending, newest, now))
+      const verdict = this.reads.count(
+        () =>
+          firstResult(index, checked.hashes, now) ??
+          (condition && this.eraser.checkAfter(index, condition, checked)) ??
+          (condition && this.#conditions.check(index, condition, checked, newest)) ??
+          (erase && this.eraser.resolve(index, pending, newest, now)),
+      )
       if (verdict !== undefined) return verdict
     } catch (error) {
       if (error instanceof StoreError) return encodeRejection(error)

@@ -6,6 +6,7 @@ import {
   Answer,
   type Bundle,
   type CommandRequest,
+  type Deferral,
   failure,
   notLeader,
   type Recipient,
@@ -50,8 +51,9 @@ export class SharedReply {
   #reply: Reply | undefined
   #awaited: PromiseWithResolvers<Reply> | undefined
   #isDetached = false
-  /** Once the command has been deferred: the later attempts. Its caller asks again after each response, so most of them are over. */
+  /** The later attempts of another process. It asks again after each response, so most of them are over. */
   #attempts: Map<Pick<Recipient, 'resolve'>, Bundle> | undefined
+  #deferral: Deferral | undefined
   /** Whether another execution could replace its result, if that writes nothing. */
   isRepeatable = false
   /** Its caller may have a result that is no longer here. */
@@ -67,20 +69,27 @@ export class SharedReply {
   }
 
   /** The command, which came in `bundle`, waits for room for its result. */
-  defer(bundle: Bundle): void {
-    this.#attempts ??= new Map()
-    bundle.deferred()
+  defer(sequence: number, window: Deferral['window'], bundle: Bundle): void {
+    const deferral = (this.#deferral = { sequence, window, returnedMs: -Infinity })
+    bundle.deferred(deferral)
+    for (const later of this.#attempts?.values() ?? []) later.deferred(deferral)
+  }
+
+  /** The command no longer waits for room. */
+  resume(): void {
+    if (this.#deferral !== undefined) this.#deferral.window = undefined
+    this.#deferral = undefined
   }
 
   /** Gives the reply to a later attempt too. */
   join(recipient: Pick<Recipient, 'resolve'>, bundle: Bundle | undefined): void {
-    const attempts = this.#attempts
-    if (attempts === undefined || bundle === undefined)
+    if (this.#reply !== undefined || bundle === undefined)
       return void this.promise.then((reply) => recipient.resolve(reply))
+    const attempts = (this.#attempts ??= new Map())
     for (const [other, ofOther] of attempts)
       if (ofOther.isOver && attempts.delete(other)) other.resolve(notLeader)
     attempts.set(recipient, bundle)
-    bundle.deferred()
+    if (this.#deferral !== undefined) bundle.deferred(this.#deferral)
   }
 
   /** Frees the memory of a result that was sent. */
@@ -91,6 +100,7 @@ export class SharedReply {
   }
 
   resolve(reply: Reply): void {
+    this.resume()
     this.#reply = this.#isDetached ? detached(reply) : reply
     this.#recipient?.resolve(reply)
     this.#recipient = undefined

@@ -28,6 +28,8 @@ interface Window {
   bytes: number
   acknowledged: number
   askedMs: number
+  /** When a result last entered or left. */
+  movedMs: number
   isScheduled: boolean
 }
 
@@ -78,14 +80,17 @@ export class ResultWindows {
     for (const other of this.#windows.values()) if (nowMs - other.askedMs >= abandonedMs) this.#end(other)
   }
 
-  /** @returns whether `waiting` must not run now. It is then resumed later */
-  defers(waiting: PendingCommand): boolean {
+  /**
+   * @param isNext - otherwise it is about to queue behind earlier commands, which it must not overtake here
+   * @returns whether `waiting` must not run now. It is then resumed later
+   */
+  defers(waiting: PendingCommand, isNext: boolean): boolean {
     const window = this.#windows.get(waiting.request.session!.id)
     if (window === undefined || waiting === this.#resuming) return false
-    if (window.deferred.size === 0 && this.#hasRoom(window)) return false
+    if (window.deferred.size === 0 && (!isNext || this.#hasRoom(window))) return false
     window.deferred.add(waiting)
     this.deferredCount += 1
-    waiting.shared.defer(waiting.bundle!)
+    waiting.shared.defer(waiting.request.sequence!, window, waiting.bundle!)
     return true
   }
 
@@ -99,11 +104,13 @@ export class ResultWindows {
       bytes: 0,
       acknowledged,
       askedMs: this.#options.clock.now(),
+      movedMs: 0,
       isScheduled: false,
     }
     this.#windows.set(id, window)
     this.#free(window, sequence)
     window.unsent.set(sequence, { session, sequence, bytes })
+    window.movedMs = this.#options.clock.now()
     window.bytes += bytes
     this.#bytes += bytes
     if (sequence >= window.acknowledged) return
@@ -149,6 +156,7 @@ export class ResultWindows {
     const result = window.unsent.get(sequence)
     if (result === undefined) return
     window.unsent.delete(sequence)
+    window.movedMs = this.#options.clock.now()
     window.bytes -= result.bytes
     this.#bytes -= result.bytes
     this.#options.onLeft(result)
@@ -170,6 +178,7 @@ export class ResultWindows {
       this.deferredCount -= 1
       // The log then lets every node discard the results that have arrived meanwhile.
       waiting.acknowledged = window.acknowledged
+      waiting.shared.resume()
       this.#resuming = waiting
       if (waiting.request.sequence! < window.acknowledged) this.#options.abandon(waiting)
       else this.#options.resume(waiting)

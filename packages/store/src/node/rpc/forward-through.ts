@@ -1,3 +1,4 @@
+import type { Clock } from '@quorate/base'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { Forwarder } from '../../client/calls/forwarder.ts'
@@ -9,18 +10,24 @@ export function forwardThrough(
   onForwarded: () => void,
   wantsTimes: () => boolean,
   maxFrameBytes: number | undefined,
-): Forwarder['forward'] {
+  clock: Clock,
+): Pick<Forwarder, 'forward' | 'close'> {
   const usual = new Forwarder(
     (leaderId, message) => ordering.ask(leaderId, message),
     wantsTimes,
     maxFrameBytes,
+    clock,
   )
   const withFetch = ordering.askWithFetch
-    ? new Forwarder(ordering.askWithFetch.bind(ordering), undefined, maxFrameBytes)
+    ? new Forwarder(ordering.askWithFetch.bind(ordering), undefined, maxFrameBytes, clock)
     : usual
-  return (leaderId, request, recipient) => {
-    onForwarded()
-    const forwarder = commands.get(request.command)?.withFetch === true ? withFetch : usual
-    forwarder.forward(leaderId, request, recipient)
+  return {
+    forward(leaderId, request, recipient) {
+      onForwarded()
+      const forwarder = commands.get(request.command)?.withFetch === true ? withFetch : usual
+      forwarder.forward(leaderId, request, recipient)
+    },
+    // A command with `withFetch` is never deferred.
+    close: () => usual.close(),
   }
 }

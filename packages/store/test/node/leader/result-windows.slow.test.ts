@@ -13,11 +13,8 @@ const tickets = memory({}, () => ({ count: 0 }))
 const large = new Uint8Array(1_000_000)
 
 /** A leader, and the messages of callers that acknowledge nothing unless they are told to. */
-async function setUp(
-  t: Test,
-  { maxPendingCommands = 1_000, inputBytes = 0, name = 'get', isCrowded = false } = {},
-) {
-  const path = { gate: { isOpen: true, isCrowded, roomBytes: Infinity, count() {} } } as unknown as ReturnPath
+async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name = 'get' } = {}) {
+  const path = { gate: { isOpen: true, roomBytes: Infinity, count() {} } } as unknown as ReturnPath
   const executed: number[] = []
   const writing = new Set<number>()
   const get = command({ rows }, { id: z.int(), text: z.string() }, (tx, { id }) => {
@@ -64,8 +61,8 @@ t.test('callers that collect nothing take limited room, and lock out no other', 
   t.same(await ask(4, [0]), ['answered'])
 })
 
-t.test('a crowded connection returns a deferred command to its caller, but not in a hot loop', async (t) => {
-  const { ask } = await setUp(t, { isCrowded: true })
+t.test('a deferred command returns to its caller, but not in a hot loop', async (t) => {
+  const { ask } = await setUp(t)
   await ask(1, range(0, 150))
   await sleep(systemClock, 1_000)
   const startMs = systemClock.now()

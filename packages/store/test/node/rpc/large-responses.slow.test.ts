@@ -113,7 +113,6 @@ function gated() {
   const gate = {
     isOpen: false as boolean,
     isBlocked: true as boolean,
-    isCrowded: false,
     holdsResults: false as boolean,
     roomBytes: Infinity,
     waitingAtListener: 0,

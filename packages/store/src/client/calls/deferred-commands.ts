@@ -1,0 +1,88 @@
+import type { Cancel, Clock } from '@quorate/base'
+
+/** Deferred commands are sent with the request that follows a response, if that had this many times their bytes in results. */
+const resultsPerInput = 8
+/** The wait before deferred commands are sent in any other case. It doubles while that brings no result. */
+const minWaitMs = 250
+const maxWaitMs = 8_000
+
+/**
+ * The commands of one session that a leader has returned, because the session's earlier results must be collected first. They
+ * hold no request here, so no limit on requests can keep that collection waiting. The leader executes them in their order anyway;
+ * sending them again only asks for their replies, and uploads their inputs once more.
+ */
+export class DeferredCommands<Command extends { readonly bytes: number }> {
+  /** The large results that the session has received. Nothing else makes room on the leader, short of a failure. */
+  #resultBytes = 0
+  readonly #clock: Clock
+  readonly #send: (commands: readonly Command[]) => void
+  #commands: Command[] = []
+  #bytes = 0
+  /** The bytes of results that had arrived when the first of the commands was sent. */
+  #sentAt = Infinity
+  #requests = 0
+  #waitMs = minWaitMs
+  #cancel: Cancel | undefined
+
+  constructor(clock: Clock, send: (commands: readonly Command[]) => void) {
+    this.#clock = clock
+    this.#send = send
+  }
+
+  get isIdle(): boolean {
+    return this.#requests === 0 && this.#commands.length === 0
+  }
+
+  /** A request of the session begins. It must end with {@link returned} or {@link ended}. @returns its `sentAt` */
+  began(): number {
+    this.#requests += 1
+    return this.#resultBytes
+  }
+
+  /** A request has ended without any reply. */
+  returned(commands: readonly Command[], sentAt: number): void {
+    this.#requests -= 1
+    for (const command of commands) {
+      this.#commands.push(command)
+      this.#bytes += command.bytes
+      this.#sentAt = Math.min(this.#sentAt, sentAt)
+    }
+    if (this.#requests === 0 && this.#sentAt < this.#resultBytes) this.#release()
+    else this.#releaseLater()
+  }
+
+  /** A request has ended with a reply, or has failed. @param isRepeated - another request follows for its other commands */
+  ended(resultBytes: number, isRepeated: boolean): void {
+    this.#requests -= 1
+    this.#resultBytes += resultBytes
+    if (resultBytes > 0) this.#waitMs = minWaitMs
+    if (this.#commands.length === 0) return
+    const isLast = this.#requests === 0 && !isRepeated && this.#sentAt < this.#resultBytes
+    if (isLast || resultBytes >= resultsPerInput * this.#bytes) this.#release()
+    else this.#releaseLater()
+  }
+
+  close(): void {
+    this.#cancel?.()
+    this.#commands = []
+  }
+
+  /** While nothing has changed and a request is in flight, the end of that request decides. */
+  #releaseLater(): void {
+    if (this.#commands.length === 0 || (this.#requests > 0 && this.#sentAt === this.#resultBytes)) return
+    this.#cancel ??= this.#clock.setTimer(this.#waitMs, () => {
+      this.#waitMs = Math.min(maxWaitMs, 2 * this.#waitMs)
+      this.#release()
+    })
+  }
+
+  #release(): void {
+    const commands = this.#commands
+    this.#cancel?.()
+    this.#cancel = undefined
+    this.#commands = []
+    this.#bytes = 0
+    this.#sentAt = Infinity
+    this.#send(commands)
+  }
+}
