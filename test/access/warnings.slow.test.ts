@@ -68,6 +68,7 @@ const cases: Record<string, [node: object, listeners: object[], ...codes: string
     isIgnored,
   ],
   'users beside the mechanisms': [{}, [{ authentication: { ...passwords, credentials: new Map() } }]],
+  'an empty list of mechanisms in a listener': [{}, [{ saslMechanisms: [] }]],
   'no security': [member, [{}]],
   'only encryption': [{ ...member, transport: encrypted }, [{}]],
   'mutual TLS without passwords': [{ ...member, transport: mutual, authentication: certificates }, [{}]],

@@ -11,7 +11,7 @@ import { run } from '../cli/quorate.ts'
 const directory = t.testdir({ password: 'pencil' })
 const address = await freeAddress()
 const warnings: object[] = []
-const misplaced: object = { authorization: {}, tls: undefined, label: 'own' }
+const misplaced: object = { authorization: {}, tls: undefined, superUsers: [], label: 'own' }
 const node = await openNode({
   ...misplaced,
   path: `${directory}/node`,

@@ -116,9 +116,10 @@ export interface Recipient {
   /**
    * The leader has the request, and no reply yet.
    *
+   * @param isDeferred - it is not sent again yet, so no frame of it can be lost. Another call follows when it is
    * @returns the caller's current acknowledgement; undefined if a later attempt asks for the reply, so that this one may end without any
    */
-  renew?(): number | undefined
+  renew?(isDeferred: boolean): number | undefined
 }
 
 /** The message in which a command has come from another process. */

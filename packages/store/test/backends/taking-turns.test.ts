@@ -1,7 +1,9 @@
 // Virtual time.
+import { readFileSync } from 'node:fs'
 import { silentLogger as logger, sleep, systemClock } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import t, { type Test } from 'tap'
+import { decodeEntry, encodeEntry } from '../../src/backends/shared/entry-codec.ts'
 import { connectStore, openStore, type SharedLog, sharedOrdering } from '../../src/index.ts'
 import { takingTurnsOn } from '../programs/taking-turns.ts'
 import { range, sizable } from '../support/notes.ts'
@@ -67,4 +69,28 @@ t.test('a command that writes nothing also ends the turn of its client', async (
   const startMs = performance.now()
   for (const turn of range(10)) await clients[turn % 2]!.execute.echo({ bytes: 0 })
   t.ok(performance.now() - startMs < 500, `${performance.now() - startMs} ms`)
+})
+
+t.test('a node that takes over for itself holds back no other node and no client', async (t) => {
+  const client = await clientOfNewNode(t)
+  await client.execute.put({ id: 0, text: '' })
+  const open = () => openStore(sizable, { log: sharedOrdering(logOf(t.name, 2)), logger })
+  await using first = await open()
+  await using second = await open()
+  const user = { principal: 'User:ann', remoteAddress: '' }
+  const { entries } = tables.get(t.name)!
+  const before = entries.length
+  const startMs = performance.now()
+  for (const node of [first, second, first, second]) await node.onBehalfOf(user).execute.echo({ bytes: 0 })
+  t.equal(entries.length - before, 4, 'a takeover costs one entry')
+  await sleep(systemClock, 10)
+  await client.execute.put({ id: 1, text: '' })
+  t.ok(performance.now() - startMs < 200, `${performance.now() - startMs} ms`)
+})
+
+t.test('the entry of such a takeover has the bytes of its fixture', async (t) => {
+  const fixture = readFileSync(new URL('../fixtures/takeover-2/entry', import.meta.url))
+  const leader = { term: 7, nodeId: 5, address: undefined, isForItself: true }
+  const content = { previous: 9, leader, batches: [] }
+  t.same([Buffer.from(encodeEntry(content)), decodeEntry(fixture)], [fixture, content])
 })

@@ -148,7 +148,7 @@ export class LeaderRoute {
         this.#lose(addressed, request.term)
         recipient.reject(error)
       },
-      renew: () => recipient.renew?.(),
+      renew: (isDeferred) => recipient.renew?.(isDeferred),
     })
   }
 

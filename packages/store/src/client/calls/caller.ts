@@ -67,7 +67,7 @@ export class Caller {
   readonly #calls = new InFlight<SentCall>()
   readonly #runs = new Runs<SentCall>(
     (attempt) => this.#ended(attempt),
-    (attempt) => this.#renew(attempt),
+    (attempt, isDeferred) => this.#renew(attempt, isDeferred),
   )
   /** The timers of the calls that are to be sent again. */
   readonly #retries = new Set<Cancel>()
@@ -228,7 +228,8 @@ export class Caller {
   }
 
   /** Only one attempt of a term keeps asking, or the result would be sent once for each. */
-  #renew({ call, number }: Attempt<SentCall>): number | undefined {
+  #renew({ call, number }: Attempt<SentCall>, isDeferred: boolean): number | undefined {
+    if (number === call.attempt) this.#options.resends?.sent(call, isDeferred)
     if (number === call.attempt || number < call.firstOfTerm) return this.#acknowledged(call)
     // This attempt was not lost, although its copy will get the result.
     call.lastCopy = -1

@@ -5,6 +5,9 @@ const resultsPerInput = 8
 /** The wait before deferred commands are sent in any other case. It doubles while that brings no result. */
 const minWaitMs = 250
 const maxWaitMs = 8_000
+/** Large inputs wait up to this much longer, because they would be sent with every further request for the earlier results. */
+const maxInputWaitMs = 1_000
+const inputBytesPerMs = 4_096
 
 /**
  * The commands of one session that a leader has returned, because the session's earlier results must be collected first. They
@@ -70,7 +73,8 @@ export class DeferredCommands<Command extends { readonly bytes: number }> {
   /** While nothing has changed and a request is in flight, the end of that request decides. */
   #releaseLater(): void {
     if (this.#commands.length === 0 || (this.#requests > 0 && this.#sentAt === this.#resultBytes)) return
-    this.#cancel ??= this.#clock.setTimer(this.#waitMs, () => {
+    const inputWaitMs = Math.min(maxInputWaitMs, Math.floor(this.#bytes / inputBytesPerMs))
+    this.#cancel ??= this.#clock.setTimer(this.#waitMs + inputWaitMs, () => {
       this.#waitMs = Math.min(maxWaitMs, 2 * this.#waitMs)
       this.#release()
     })

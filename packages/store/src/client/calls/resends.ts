@@ -32,8 +32,9 @@ export class Resends {
     this.#clock = clock
   }
 
-  sent(call: SentCall): void {
-    call.sentMs = this.#clock.now()
+  /** Also when the leader is asked again for a pending call. @param isDeferred - it waits in this process, and cannot be overdue */
+  sent(call: SentCall, isDeferred: boolean = false): void {
+    call.sentMs = isDeferred ? Infinity : this.#clock.now()
   }
 
   get isLossy(): boolean {

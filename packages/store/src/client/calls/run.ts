@@ -23,8 +23,8 @@ export class Attempt<Call> implements Recipient {
     this.#runs.add(this)
   }
 
-  renew(): number | undefined {
-    return this.#runs.renew(this)
+  renew(isDeferred: boolean): number | undefined {
+    return this.#runs.renew(this, isDeferred)
   }
 
   reject(error: unknown): void {
@@ -39,7 +39,7 @@ export class Attempt<Call> implements Recipient {
  */
 export class Runs<Call> {
   /** See `Recipient.renew`. */
-  readonly renew: (attempt: Attempt<Call>) => number | undefined
+  readonly renew: (attempt: Attempt<Call>, isDeferred: boolean) => number | undefined
   readonly #handOver: () => void
   #run: Attempt<Call>[] = []
 

@@ -66,6 +66,8 @@ t.test('a deferred command returns to its caller, but not in a hot loop', async 
   await ask(1, range(0, 150))
   await sleep(systemClock, 1_000)
   const startMs = systemClock.now()
+  t.same(await ask(1, [150, 150]), ['pending', 'pending'])
+  t.ok(systemClock.now() - startMs < 10, 'the results have long stood still')
   for (const _ of range(0, 20)) t.same(await ask(1, [150]), ['pending'])
   t.ok(systemClock.now() - startMs >= 1_000)
 })

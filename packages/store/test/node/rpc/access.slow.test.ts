@@ -83,13 +83,21 @@ t.test('a unique violation names the other row to nodes, and not to clients', as
   }
 })
 
-t.test('a follower passes on that the leader refuses it', async (t) => {
-  const id = (leaderId % 3) + 1
-  denied.add(`User:${id} describe`)
-  t.teardown(() => denied.delete(`User:${id} describe`))
-  await using ann = connectStore(definition, { ...as('ann'), peers: [`public ${id}`] })
-  await t.rejects(ann.members.list(), { ...refused, message: /the node that forwards.*describe/ })
-})
+t.test(
+  'a client tries other nodes if the leader refuses a follower, and reports that if it has none',
+  async (t) => {
+    const id = (leaderId % 3) + 1
+    denied.add(`User:${id} describe`)
+    t.teardown(() => denied.delete(`User:${id} describe`))
+    await using ann = connectStore(definition, { ...as('ann'), peers: [`public ${id}`] })
+    await t.rejects(ann.members.list(), { ...refused, message: /the node that forwards.*describe/ })
+    await using withLeader = connectStore(definition, {
+      ...as('ann'),
+      peers: [`public ${id}`, `public ${leaderId}`],
+    })
+    t.equal((await withLeader.members.list()).length, 3)
+  },
+)
 
 t.test('a node that is refused says so wherever it lacks a leader', async (t) => {
   for (const [options, message] of [

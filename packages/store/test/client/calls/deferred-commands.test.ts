@@ -1,0 +1,80 @@
+import { manualClock } from '@quorate/base/testing'
+import t from 'tap'
+import { Forwarder } from '../../../src/client/calls/forwarder.ts'
+import { decodeRequests, encodeReplies } from '../../../src/protocol/messages/command-messages.ts'
+import { Answer } from '../../../src/protocol/reply.ts'
+
+const session = { id: 1, bornAt: 0 }
+
+/** A forwarder whose requests the test responds to: with a result of some bytes for each command, or `undefined` for pending. */
+function setUp() {
+  const clock = manualClock()
+  const asked: number[][] = []
+  const responses: ((response: Uint8Array) => void)[] = []
+  const ask = (_: number, bundle: Uint8Array): Promise<Uint8Array> => {
+    asked.push(decodeRequests(bundle).map(({ sequence }) => sequence))
+    return new Promise((resolve) => responses.push(resolve))
+  }
+  const forwarder = new Forwarder(ask, undefined, undefined, clock)
+  const send = async (sequences: readonly number[], bytes = 0): Promise<void> => {
+    const request = { term: 1, session, acknowledged: 0, command: 'c', input: new Uint8Array(bytes) }
+    for (const sequence of sequences)
+      forwarder.forward(1, { ...request, sequence }, { resolve() {}, reject() {} })
+    await clock.advance(1)
+  }
+  const respond = async (request: number, results: readonly (number | undefined)[]): Promise<void> => {
+    const replies = results.map((bytes) =>
+      bytes === undefined ? ({ kind: 'pending' } as const) : new Answer(new Uint8Array(bytes), 0),
+    )
+    responses[request]!(encodeReplies(replies))
+    await clock.advance(1)
+  }
+  return { clock, forwarder, asked, send, respond }
+}
+
+t.test(
+  'a deferred command is sent again only when earlier results arrive, with the request for the rest',
+  async (t) => {
+    const { clock, asked, send, respond } = setUp()
+    await send([0, 1])
+    await send([2])
+    await respond(1, [undefined])
+    await send([3])
+    await respond(2, [10])
+    await clock.advance(60_000)
+    t.same(asked, [[0, 1], [2], [3]])
+    await respond(0, [10_000, undefined])
+    t.same(asked.at(-1), [1, 2])
+  },
+)
+
+t.test('a large input waits for the last of those results, but not for a slow command', async (t) => {
+  for (const isSlow of [false, true]) {
+    const { clock, asked, send, respond } = setUp()
+    await send([0, 1])
+    await send([2], 100_000)
+    await respond(1, [undefined])
+    await respond(0, [10_000, undefined])
+    t.same(asked.at(-1), [1])
+    await (isSlow ? clock.advance(300) : respond(2, [10_000]))
+    t.same(asked.at(-1), [2])
+  }
+})
+
+t.test(
+  'without any other request, a deferred command is repeated ever more rarely, until the close',
+  async (t) => {
+    const { clock, forwarder, asked, send, respond } = setUp()
+    await send([0])
+    for (const [request, waitMs] of [250, 500, 1_000].entries()) {
+      await respond(request, [undefined])
+      await clock.advance(waitMs - 10)
+      t.equal(asked.length, request + 1)
+      await clock.advance(20)
+    }
+    await respond(3, [undefined])
+    forwarder.close()
+    await clock.advance(60_000)
+    t.equal(asked.length, 4)
+  },
+)

@@ -1,0 +1,53 @@
+// Virtual time.
+import { afterOthers, silentLogger as logger } from '@quorate/base'
+import t from 'tap'
+import { z } from 'zod'
+import { command, entity, event, openStore } from '../../src/index.ts'
+import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
+import { range } from '../support/notes.ts'
+
+const entities = 700
+const tagsOf = ({ id }: { id: number }): string[] => [`id:${id}`]
+const Noted = event(1, { id: z.int() }, { tags: tagsOf })
+const count = entity({ Noted }, { tags: tagsOf, initial: 0, evolve: { Noted: (sum) => sum + 1 } })
+const executed: number[] = []
+const definition = {
+  Noted,
+  count,
+  fill: command({ Noted }, {}, (tx) => range(entities).forEach((id) => tx.Noted({ id }))),
+  get: command({ count }, { id: z.int() }, (tx, { id }) => (executed.push(id), tx.count.get())),
+  plain: command({}, { id: z.int() }, (_, { id }) => (executed.push(id), 1)),
+}
+const options = { path: t.testdir(), history: 'permanent', logger } as const
+const open = () => openStore(definition, options)
+type Opened = Awaited<ReturnType<typeof open>>
+
+const keyed = (store: Opened, id: number) => store.execute.plain({ id }, { idempotencyKey: String(id) })
+{
+  await using store = await open()
+  await store.execute.fill({})
+  await Promise.all(range(entities).map((id) => keyed(store, id)))
+}
+
+const bursts: Record<string, (store: Opened, id: number) => Promise<number>> = {
+  commands: (store, id) => store.execute.get({ id }),
+  loads: async (store, id) => (await store.load(count, { id })).state,
+  'repeated idempotency keys': keyed,
+}
+for (const [name, call] of Object.entries(bursts))
+  t.test(`a burst of ${name} spreads its file reads over turns of the event loop`, async (t) => {
+    await using store = await open()
+    await call(store, 0)
+    executed.length = 0
+    const reads = { all: 0, inTurn: 0, most: 0 }
+    const read: DiskFiles['read'] = Reflect.get(DiskFiles.prototype, 'read')
+    t.capture(DiskFiles.prototype, 'read', function (this: DiskFiles, ...range: Parameters<typeof read>) {
+      if (reads.inTurn++ === 0) void afterOthers().then(() => (reads.inTurn = 0))
+      reads.all += 1
+      reads.most = Math.max(reads.most, reads.inTurn)
+      read.apply(this, range)
+    })
+    t.same(new Set(await Promise.all(range(entities).map((id) => call(store, id)))), new Set([1]))
+    t.ok(reads.all > 600 && reads.most < 300, `${reads.most} of ${reads.all} reads in one turn`)
+    if (name === 'commands') t.same(executed, range(entities))
+  })

@@ -1,0 +1,64 @@
+// Virtual time.
+import { afterOthers, silentLogger as logger, sleep, systemClock } from '@quorate/base'
+import { memoryNetwork } from '@quorate/transport-memory'
+import t, { type Test } from 'tap'
+import { connectStore, openStore } from '../../src/index.ts'
+import { idsOf, range, sizable } from '../support/notes.ts'
+
+const clients = 12
+const cell = new Int32Array(new SharedArrayBuffer(4))
+
+/** Counts the turns of the event loop until `work` ends. Each is blocked for `busyMs`. */
+async function turnsOf(work: Promise<unknown>, busyMs: number): Promise<number> {
+  const ended = { is: false }
+  const end = work.finally(() => (ended.is = true))
+  let turns = 0
+  for (; !ended.is; turns++) {
+    if (busyMs > 0) Atomics.wait(cell, 0, 0, busyMs)
+    await afterOthers()
+  }
+  await end
+  return turns
+}
+
+async function setUp(t: Test) {
+  const network = memoryNetwork()
+  const clientListeners = [{ listen: 'node', transport: network.transport('node') }]
+  t.teardown(() => node.close())
+  const node = await openStore(sizable, { path: t.testdir(), history: 'permanent', clientListeners, logger })
+  const subscribe = async (count: number): Promise<void> => {
+    const transport = network.transport('client')
+    await using client = connectStore(sizable, { peers: ['node'], transport, logger })
+    await idsOf(client.subscribe({ after: 0 }), count)
+  }
+  await node.execute.say({ bytes: 0 })
+  return { node, subscribeAll: (count: number) => Promise.all(range(clients).map(() => subscribe(count))) }
+}
+
+t.test('clients that have caught up share no limit on the new events of a turn', async (t) => {
+  const { node, subscribeAll } = await setUp(t)
+  const received = subscribeAll(1 + 2_048)
+  await sleep(systemClock, 1_000)
+  await node.execute.say({ count: 2_048, bytes: 0 })
+  const turns = await turnsOf(received, 0)
+  t.ok(turns < 4 * clients, `${turns} turns for ${4 * clients} full pages`)
+})
+
+t.test('clients that catch up get a share of the time of a busy node', async (t) => {
+  const { node, subscribeAll } = await setUp(t)
+  await node.execute.say({ count: 2_048, bytes: 0 })
+  await sleep(systemClock, 1_000)
+  const turns = await turnsOf(subscribeAll(2_048), 10)
+  t.ok(turns < 4 * clients, `${turns} turns for ${4 * clients} full pages`)
+})
+
+t.test('a resume of changes yields only about once for each 64 KiB that it folds', async (t) => {
+  await using node = await openStore(sizable, { path: t.testdir(), logger })
+  await node.execute.put({ id: 0, text: '' })
+  const after = node.offset
+  for (const _ of range(200)) await node.execute.generate({ count: 8, bytes: 1_024 })
+  const changes = node.changes({ after })[Symbol.asyncIterator]()
+  const turns = await turnsOf(changes.next(), 0)
+  await changes.return?.()
+  t.ok(turns < 45, `${turns} turns for 1.6 MB`)
+})
