@@ -1,5 +1,5 @@
 // Virtual time.
-import { afterOthers, silentLogger as logger } from '@quorate/base'
+import { silentLogger as logger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import type { Connection, Transport } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
@@ -33,9 +33,10 @@ t.test("deferred commands do not fill a client's own limit on requests", async (
   await using _node = await openStore(sizable, { id: 1, peers, path: t.testdir(), logger })
   await using client = connectStore(sizable, { peers, transport: limited(2), logger })
   await client.execute.echo({ bytes: 0 })
-  const calls = range(190).map((from) => client.execute.generate({ from, bytes: 0, result: 100_000 }))
+  const calls = range(200).map((from) => client.execute.generate({ from, bytes: 0, result: 100_000 }))
   for (const _ of range(200)) {
-    await afterOthers()
+    // Each gets a request of its own, before any response arrives.
+    for (const _tick of range(2)) await new Promise((resolve) => process.nextTick(resolve))
     calls.push(client.execute.echo({ bytes: 0 }))
   }
   const outcomes = await Promise.allSettled(calls)

@@ -41,7 +41,7 @@ t.test('clients that have caught up share no limit on the new events of a turn',
   await sleep(systemClock, 1_000)
   await node.execute.say({ count: 2_048, bytes: 0 })
   const turns = await turnsOf(received, 0)
-  t.ok(turns < 4 * clients, `${turns} turns for ${4 * clients} full pages`)
+  t.ok(turns < 3 * clients, `${turns} turns for ${4 * clients} full pages`)
 })
 
 t.test('clients that catch up get a share of the time of a busy node', async (t) => {
@@ -49,7 +49,7 @@ t.test('clients that catch up get a share of the time of a busy node', async (t)
   await node.execute.say({ count: 2_048, bytes: 0 })
   await sleep(systemClock, 1_000)
   const turns = await turnsOf(subscribeAll(2_048), 10)
-  t.ok(turns < 4 * clients, `${turns} turns for ${4 * clients} full pages`)
+  t.ok(turns < 3 * clients, `${turns} turns for ${4 * clients} full pages`)
 })
 
 t.test('a resume of changes yields only about once for each 64 KiB that it folds', async (t) => {
