@@ -30,7 +30,9 @@ function limited(limit: number): Transport {
 
 t.test("deferred commands do not fill a client's own limit on requests", async (t) => {
   const peers = { 1: await freeAddress() }
-  await using _node = await openStore(sizable, { id: 1, peers, path: t.testdir(), logger })
+  // One response must not make room for all deferred commands.
+  const transport = tcp({ maxFrameBytes: 2 ** 20 })
+  await using _node = await openStore(sizable, { id: 1, peers, transport, path: t.testdir(), logger })
   await using client = connectStore(sizable, { peers, transport: limited(2), logger })
   await client.execute.echo({ bytes: 0 })
   const calls = range(200).map((from) => client.execute.generate({ from, bytes: 0, result: 100_000 }))
