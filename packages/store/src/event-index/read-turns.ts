@@ -40,6 +40,14 @@ export class ReadTurns {
     this.#waiting.push(resume)
   }
 
+  /** Resumes all calls now, because the index is about to close. */
+  flush(): void {
+    for (const resume of this.#waiting.splice(0)) {
+      this.#spent = 0
+      resume()
+    }
+  }
+
   #schedule(): void {
     if (this.#isScheduled) return
     this.#isScheduled = true

@@ -386,6 +386,7 @@ export class EventHistory {
   }
 
   async close(): Promise<void> {
+    this.#reads.flush()
     this.#closed.abort()
     this.sessions.close()
     this.#term?.marks.end()

@@ -2,6 +2,7 @@
 import { afterOthers, silentLogger as logger } from '@quorate/base'
 import t from 'tap'
 import { z } from 'zod'
+import { EventIndex } from '../../src/event-index/event-index.ts'
 import { command, entity, event, openStore } from '../../src/index.ts'
 import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
 import { range } from '../support/notes.ts'
@@ -51,3 +52,13 @@ for (const [name, call] of Object.entries(bursts))
     t.ok(reads.all > 600 && reads.most < 300, `${reads.most} of ${reads.all} reads in one turn`)
     if (name === 'commands') t.same(executed, range(entities))
   })
+
+t.test('loads that wait for their turn succeed although the store closes', async (t) => {
+  const store = await open()
+  await store.load(count, { id: 0 })
+  let reads = 0
+  t.intercept(EventIndex.prototype, 'reads', { get: () => (reads += 256) })
+  const loads = Promise.all(range(entities).map((id) => store.load(count, { id })))
+  await store.close()
+  await t.resolves(loads)
+})

@@ -6,8 +6,8 @@ import type { ReturnPath } from '../../protocol/return-path.ts'
 const workPerTurn = 512
 const workPerSearch = 8
 const workPerMs = workPerTurn / 2
-/** The most work in one turn, however busy the event loop is: about 60 ms. */
-const maxWorkPerTurn = 32 * workPerTurn
+/** The most work in one turn, however busy the event loop is. */
+const maxWorkPerTurn = 8 * workPerTurn
 const bytesPerWork = 2_048
 /** What a reader counts when its connection has room again. Its page is read later, and all others would wake in vain. */
 const expectedPageBytes = 262_144
