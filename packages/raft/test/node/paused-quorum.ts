@@ -35,7 +35,13 @@ export async function pausedQuorum({ voters, pipelinesFetches, seed = 1 }: Setup
     }
     const transport: RaftTransport = {
       carriesFetchStreams: true,
-      request: (...sent) => inner.request(...sent).finally(arrive),
+      async request(...sent) {
+        try {
+          return await inner.request(...sent)
+        } finally {
+          await arrive()
+        }
+      },
       serve: (handler) => inner.serve((request) => arrive().then(() => handler(request))),
     }
     const ports = { log, transport, clock: own, random: seededRandom(10 * seed + id), logger: silentLogger }

@@ -15,7 +15,7 @@ const executed: number[] = []
 const definition = {
   Noted,
   count,
-  fill: command({ Noted }, {}, (tx) => range(entities).forEach((id) => tx.Noted({ id }))),
+  noteAll: command({ Noted }, {}, (tx) => range(entities).forEach((id) => tx.Noted({ id }))),
   get: command({ count }, { id: z.int() }, (tx, { id }) => (executed.push(id), tx.count.get())),
   plain: command({}, { id: z.int() }, (_, { id }) => (executed.push(id), 1)),
 }
@@ -26,7 +26,7 @@ type Opened = Awaited<ReturnType<typeof open>>
 const keyed = (store: Opened, id: number) => store.execute.plain({ id }, { idempotencyKey: String(id) })
 {
   await using store = await open()
-  await store.execute.fill({})
+  await store.execute.noteAll({})
   await Promise.all(range(entities).map((id) => keyed(store, id)))
 }
 
