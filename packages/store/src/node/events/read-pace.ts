@@ -105,11 +105,13 @@ export class ReadPace {
 
   #endTurn(): void {
     if (this.#work < this.#maxWork) return this.#next()
+    const work = this.#work
     this.#work = 0
     const yieldedMs = this.#clock?.now() ?? 0
     void afterOthers().then(() => {
       const othersMs = (this.#clock?.now() ?? 0) - yieldedMs
-      this.#maxWork = Math.min(maxWorkPerTurn, Math.max(workPerTurn, othersMs * workPerMs))
+      // Sending the pages takes about as long as reading them, and must not count as a sign of a busy process.
+      this.#maxWork = Math.min(maxWorkPerTurn, Math.max(workPerTurn, othersMs * workPerMs - work))
       this.#next()
     })
   }
