@@ -233,13 +233,14 @@ export class NodeStatus {
   }
 
   #healthView(): HealthView | undefined {
-    const { ordering, engine, replica, clock } = this.#options
+    const { ordering, engine, replica, clock, logger } = this.#options
     if (!this.isReady || isObserver(ordering.members?.view())) return undefined
     return {
       image: engine.imageOf(replica.folded.state),
       nowMs: clock.now(),
       term: this.#leadership?.term ?? 0,
       isLeader: this.#leadership?.isOwn === true,
+      logger,
     }
   }
 

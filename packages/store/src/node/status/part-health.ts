@@ -11,6 +11,8 @@ export interface HealthView<D extends Definition = Definition> {
   readonly isLeader: boolean
   /** The commands of the current leader see it as `at.term`. */
   readonly term: number
+  /** The node's. A command has none, because its writes may never commit. */
+  readonly logger?: Logger
 }
 
 /** A monitor serves it as `quorate_${name}`. */
