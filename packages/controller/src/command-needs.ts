@@ -70,6 +70,7 @@ const needs: { readonly [Name in CommandName]: Needs<Name> } = {
   doubtReplicas: clusterAction,
   holdPartitions: clusterAction,
   reportLogEnds: clusterAction,
+  reportBalancerCopies: clusterAction,
   // The leader runs these periodically.
   fenceSilentBrokers: clusterAction,
   runBalancer: clusterAction,

@@ -17,4 +17,13 @@ export {
 export { emptyOf } from './state/emptiness.ts'
 export { isrConfirmation } from './state/isr-confirmation.ts'
 export { isBelowMinimum } from './state/minimum-isr.ts'
-export { balancerStatus, drainedBrokers, ownMoves } from './state/balancer-rows.ts'
+export { balancerCopies } from './state/balancer-copies.ts'
+export {
+  balancerStatus,
+  drainedBrokers,
+  moveKey,
+  ownMoves,
+  rooms,
+  takesCopyReports,
+} from './state/balancer-rows.ts'
+export { hasTarget } from './state/reassigning.ts'

@@ -10,6 +10,11 @@ export interface BalancerSettings {
   readonly maxCopiesPerBroker?: number | undefined
   /** What a broker with `replication` sends, and what it fetches, for those copies. It does not limit an application's own copies. @default no limit */
   readonly throttleBytesPerSecond?: number | undefined
+  /**
+   * The part of a broker's replicas, or of its preferred leaderships, that another broker may have fewer before the balancer evens
+   * them; from 0 to 1. After a change of the brokers, it evens them to within one regardless. @default 0
+   */
+  readonly tolerance?: number | undefined
 }
 
 /** Options of `defineController`. Only the active controller's settings take effect, so nodes may differ during a rollout. */

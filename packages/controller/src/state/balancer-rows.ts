@@ -28,6 +28,15 @@ class BalancerRows<Value> {
     return Array.from(rows, ({ value }) => JSON.parse(value) as Value)
   }
 
+  /** Reads no row after the first that passes the test. */
+  find({ configs }: ConfigsImage, test: (value: Value) => boolean): Value | undefined {
+    for (const row of configs.prefix([balancerResource, this.#resourceName])) {
+      const value = JSON.parse(row.value) as Value
+      if (test(value)) return value
+    }
+    return undefined
+  }
+
   /** Writes nothing if the row already has this value. */
   set({ configs }: Writable, key: string | number, given: Value): void {
     const name = String(key)
@@ -53,6 +62,24 @@ export interface OwnMove {
   readonly throttled?:
     | { readonly leader: readonly number[]; readonly follower: readonly number[] }
     | undefined
+  /** The throttle of its copy, which brokers read from this row. */
+  readonly bytesPerSecond?: number | undefined
+}
+
+/** A broker that lacks room for the balancer's copies. */
+export interface Room {
+  /** Whether it pauses them. */
+  readonly isLow: boolean
+  /** The row ends when the broker has more spare bytes. It is above 0 once a copy did not fit. */
+  readonly neededBytes: number
+}
+
+/** A broker whose replicas the balancer moves away, or has moved. */
+export interface Replacement {
+  readonly brokerId: number
+  /** An unregistered broker is lost. */
+  readonly cause: 'drained' | 'lost'
+  readonly isDone: boolean
 }
 
 /** A throttled rate that the balancer has set on a broker. */
@@ -77,8 +104,23 @@ export const pause: BalancerRows<true> = new BalancerRows('pause')
 export const ownMoves: BalancerRows<OwnMove> = new BalancerRows('move')
 /** By {@link rateKey}. */
 export const ownRates: BalancerRows<OwnRate> = new BalancerRows('rate')
-export const lastStatus: BalancerRows<BalancerStatus & { readonly term: number }> = new BalancerRows('status')
+/** By broker id. @internal */
+export const rooms: BalancerRows<Room> = new BalancerRows('room')
+/** The ids and racks of the brokers that have been evened to within one. Only a balancer with a tolerance writes it. */
+export const evened: BalancerRows<string> = new BalancerRows('evened')
+export const replacements: BalancerRows<readonly Replacement[]> = new BalancerRows('replacements')
+export const lastStatus: BalancerRows<BalancerStatus & { readonly term: number; readonly version?: number }> =
+  new BalancerRows('status')
 
+/** The format of these rows. The status has it from version 2. */
+export const rowsVersion = 2
+
+/** Whether the last balancer that has run takes `reportBalancerCopies`. @internal */
+export function takesCopyReports(image: ConfigsImage): boolean {
+  return lastStatus.get(image)?.version !== undefined
+}
+
+/** @internal */
 export function moveKey({ topicId, partitionId }: Pick<OwnMove, 'partitionId' | 'topicId'>): string {
   return `${topicId}:${partitionId}`
 }

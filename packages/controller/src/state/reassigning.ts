@@ -9,7 +9,7 @@ export function targetOf({ replicas, removingReplicas }: Partition): readonly nu
   return removingReplicas.length === 0 ? replicas : replicas.filter((id) => !removingReplicas.includes(id))
 }
 
-/** Whether {@link targetOf} is `replicas`, in that order. */
+/** Whether {@link targetOf} is `replicas`, in that order. @internal */
 export function hasTarget(partition: Partition, replicas: readonly number[]): boolean {
   const target = targetOf(partition)
   return target.length === replicas.length && target.every((id, index) => id === replicas[index])

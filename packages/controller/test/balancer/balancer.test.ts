@@ -14,7 +14,13 @@ function evenCluster(brokers: number, replicationFactor = 3): BalancedCluster {
 t.test('the balancer is off by default, and refuses invalid settings', async (t) => {
   t.equal(defineController().runBalancer.every, undefined)
   t.type(defineController({ balancer: true }).runBalancer.every, 'number')
-  for (const balancer of [{ replaceAfterMs: 300 }, { maxCopiesPerBroker: 0 }, { delayMs: 1 }, 'yes'])
+  for (const balancer of [
+    { replaceAfterMs: 300 },
+    { maxCopiesPerBroker: 0 },
+    { tolerance: 20 },
+    { delayMs: 1 },
+    'yes',
+  ])
     t.throws(() => defineController({ balancer: balancer as never }), {
       name: 'TypeError',
       message: /balancer/,
@@ -68,6 +74,20 @@ t.test('while over a third are silent, only unregistered brokers are replaced', 
     range(4).map((id) => cluster.replicasOn(id)),
     [0, 20, 20, 20],
   )
+})
+
+t.test('machines that are replaced under new ids do not add up to an outage', async (t) => {
+  const cluster = evenCluster(3)
+  for (const id of range(5)) {
+    cluster.stop(id)
+    cluster.add(id + 3)
+    cluster.tick(replaceAfterMs)
+    cluster.settle()
+    t.match([cluster.replicasOn(id), cluster.replicasOn(id + 3), cluster.status.state], [0, 12, 'idle'])
+  }
+  for (const id of [6, 7]) cluster.stop(id)
+  cluster.tick(replaceAfterMs)
+  t.match(cluster.status.message, /^2 of 3 brokers are silent.* broker 6, 7$/)
 })
 
 t.test('brokers that return from an outage one by one get the delay again', async (t) => {

@@ -3,7 +3,9 @@ import type { Execute } from '@quorate/store'
 import type { Controller } from '../../src/definition.ts'
 import type { ControllerSettings } from '../../src/operations/settings.ts'
 import { isActive } from '../../src/state/activity.ts'
+import { balancerCopies } from '../../src/state/balancer-copies.ts'
 import { drainedBrokers } from '../../src/state/balancer-rows.ts'
+import { completeReplicas } from '../../src/state/comparison.ts'
 import { isOfflineDirectory, replicaDirectory } from '../../src/state/offline-directory.ts'
 import type { Partition } from '../../src/state/partition.ts'
 import { isReassigning, targetOf } from '../../src/state/reassigning.ts'
@@ -20,6 +22,8 @@ export class BalancedCluster extends TestCluster {
   changes = 0
   /** The replicas that a broker may be catching up on, once it has got a new one. */
   maxReceived = Infinity
+  /** Grows while copies advance without a change of the metadata. */
+  work = 0
   /** Whether a follower catches up in this tick. */
   catchesUp: (brokerId: number, partition: Partition) => boolean = () => true
 
@@ -51,6 +55,13 @@ export class BalancedCluster extends TestCluster {
     this.running.delete(brokerId)
   }
 
+  /** Registers a running broker again, as one of release 0.11 or as a current one. */
+  setRelease(brokerId: number, release: 'old' | 'new'): void {
+    const { incarnationId, features } = this.image.brokers.get(brokerId)!
+    const old = features.filter(({ name }) => name !== balancerCopies.name)
+    this.register(brokerId, { incarnationId, features: release === 'old' ? old : [...old, balancerCopies] })
+  }
+
   remove(brokerId: number): void {
     this.run('unregisterBroker', { brokerId })
     this.running.delete(brokerId)
@@ -76,6 +87,7 @@ export class BalancedCluster extends TestCluster {
     for (const id of this.running) this.beat(id)
     this.run('fenceSilentBrokers')
     for (const partition of this.image.partitions) this.#replicate(partition)
+    for (const id of this.running) this.report(id)
     const { rows } = this.image.partitions
     this.run('runBalancer')
     for (const { before, after } of this.image.partitions.rows.since(rows)) this.#check(before!, after!)
@@ -86,8 +98,9 @@ export class BalancedCluster extends TestCluster {
     for (let ticks = 0, quiet = 0; quiet < 3; ticks++) {
       assert.ok(ticks < 2_000, 'the balancer comes to rest')
       const { rows } = this.image.partitions
+      const { work } = this
       this.tick()
-      quiet = rows === this.image.partitions.rows ? quiet + 1 : 0
+      quiet = rows === this.image.partitions.rows && work === this.work ? quiet + 1 : 0
     }
   }
 
@@ -98,6 +111,13 @@ export class BalancedCluster extends TestCluster {
   preferredOn(brokerId: number): number {
     return [...this.image.partitions].filter(({ replicas }) => replicas[0] === brokerId).length
   }
+
+  isPaused(_brokerId: number, _partition: Partition): boolean {
+    return false
+  }
+
+  /** A broker's turn to report its copies. */
+  protected report(_brokerId: number): void {}
 
   #replicate(partition: Partition): void {
     const { topicId, partitionId, replicas, isr, leader } = partition
@@ -116,6 +136,10 @@ export class BalancedCluster extends TestCluster {
     assert.notEqual(before.leader, -1, 'a partition without a leader does not move')
     assert.notEqual(after.leader, -1, 'a partition keeps a leader')
     assert.equal(new Set(targetOf(after)).size, targetOf(before).length, 'the replication factor stays')
+    // The end of a reassignment removes the replicas that have been replaced.
+    if (isReassigning(after) || before.addingReplicas.every((id) => !before.isr.includes(id)))
+      for (const id of completeReplicas(before))
+        assert.ok(after.replicas.includes(id), 'no in-sync or eligible replica is dropped')
     for (const id of after.replicas.filter((each) => !before.replicas.includes(each))) {
       this.copies += 1
       const lagging = this.image.partitions.rows
@@ -123,6 +147,7 @@ export class BalancedCluster extends TestCluster {
         .partitions.filter(
           (each) => each.leader !== -1 && targetOf(each).includes(id) && !each.isr.includes(id),
         )
+        .filter((each) => !this.isPaused(id, each))
       assert.ok(lagging.length <= this.maxReceived, 'copies are limited')
       assert.ok(
         isActive(this.image, id) && !drainedBrokers(this.image).includes(id),

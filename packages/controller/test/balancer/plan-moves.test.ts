@@ -75,6 +75,21 @@ t.test('a new broker gets its share of each topic', async (t) => {
   )
 })
 
+t.test("the copies of a growing cluster spread each topic's leaders", async (t) => {
+  const cluster = new BalancedCluster(range(6))
+  for (const index of range(40)) cluster.topic(`topic-${index}`, 18, 3)
+  for (const id of [7, 8, 9]) cluster.add(id)
+  const targets = new Map(
+    planMoves(cluster.image).moves.map((move) => [`${move.topic} ${move.partitionId}`, move]),
+  )
+  const leadersOf = (name: string): number[] =>
+    range(18).map((at) => (targets.get(`${name} ${at - 1}`) ?? cluster.partition(name, at - 1)).replicas[0]!)
+  const spreads = Array.from(cluster.image.topics, ({ name }) =>
+    spread(range(9).map((id) => leadersOf(name).filter((leader) => leader === id).length)),
+  )
+  t.ok(Math.max(...spreads) <= 2, spreads.join())
+})
+
 t.test(
   'leaders are evened and elected without a copy, also between brokers that share no partition',
   async (t) => {

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs'
+import type { Row } from '@quorate/store'
 import t from 'tap'
-import { ConfigOperation, ConfigResource, toKRaft } from '../../src/index.ts'
+import { ConfigOperation, ConfigResource, type Controller, toKRaft } from '../../src/index.ts'
+import { ownMoves } from '../../src/state/balancer-rows.ts'
 import { BalancedCluster, range } from './cluster.ts'
 
 const balancer = { throttleBytesPerSecond: 500 }
@@ -21,7 +23,25 @@ function set(cluster: BalancedCluster, resource: string | number, side: string, 
   })
 }
 
+function fixtureRows(version: number): Row<Controller['configs']['fields']>[] {
+  return JSON.parse(
+    readFileSync(new URL(`../fixtures/balancer-rows-${version}.json`, import.meta.url), 'utf8'),
+  )
+}
+
+function load(cluster: BalancedCluster, version: number) {
+  const records = fixtureRows(version).map((row) => ({ type: 'configs', set: row }) as const)
+  cluster.state = cluster.engine.fold(cluster.state, cluster.engine.encodeRecords(records), { now: 0 })
+  return records
+}
+
+function ratesOfMoves({ image }: BalancedCluster): (number | undefined)[] {
+  return ownMoves.values(image).map(({ bytesPerSecond }) => bytesPerSecond)
+}
+
+/** Broker 1 has release 0.11, so the balancer sets configs. */
 function draining(cluster = new BalancedCluster(range(3), { balancer })): BalancedCluster {
+  cluster.setRelease(1, 'old')
   cluster.create('a', [[1, 2]])
   cluster.drain(2)
   return cluster
@@ -45,6 +65,60 @@ t.test('the balancer removes only its own throttles, also after a failover', asy
   t.strictSame(throttles(cluster), ['a leader 0:1', '1 leader 9', '2 leader 500'])
 })
 
+t.test('a running move has configs only while a broker of release 0.11 is registered', async (t) => {
+  const cluster = draining()
+  cluster.catchesUp = () => false
+  cluster.tick()
+  const configs = throttles(cluster)
+  t.equal(configs.length, 5)
+  cluster.run('alterBalancer', { paused: true })
+  cluster.setRelease(1, 'new')
+  cluster.tick()
+  t.strictSame([throttles(cluster), ratesOfMoves(cluster)], [[], [500]])
+  cluster.setRelease(3, 'old')
+  cluster.tick()
+  t.strictSame(throttles(cluster), configs)
+})
+
+t.test("beside an old broker, a removed list returns, and the cluster's rate is not hidden", async (t) => {
+  const cluster = draining()
+  cluster.catchesUp = () => false
+  cluster.tick()
+  cluster.run('legacyAlterConfigs', {
+    resources: [{ resourceType: ConfigResource.topic, resourceName: 'a', configs: [] }],
+  })
+  const name = 'leader.replication.throttled.rate'
+  cluster.run('legacyAlterConfigs', {
+    resources: [{ resourceType: ConfigResource.broker, resourceName: '', configs: [{ name, value: '9' }] }],
+  })
+  cluster.tick()
+  t.strictSame(throttles(cluster), ['a follower 0:3', 'a leader 0:1,0:2', ' leader 9', '3 follower 500'])
+})
+
+t.test('a move of format 1 gets its rate, and loses its configs', async (t) => {
+  const cluster = new BalancedCluster(range(3), { balancer })
+  cluster.create('a', [[1, 2]])
+  cluster.catchesUp = () => false
+  cluster.reassign('a', 0, [1, 3])
+  load(cluster, 1)
+  cluster.tick()
+  t.strictSame([throttles(cluster), ratesOfMoves(cluster)], [[], [500]])
+})
+
+t.test('the rows of format 2 are written as they were recorded', async (t) => {
+  const cluster = new BalancedCluster(range(3), { balancer: { ...balancer, tolerance: 0.2 } })
+  const { brokerEpoch } = cluster.image.brokers.get(1)!
+  const room = { usableBytes: 100, spareBytes: 0 }
+  cluster.run('reportBalancerCopies', { brokerId: 1, brokerEpoch, room, copies: [] })
+  cluster.tick()
+  const rows = [...cluster.image.configs].filter(({ resourceName }) => resourceName === 'evened')
+  cluster.create('a', [[1, 2]])
+  cluster.drain(2)
+  cluster.tick()
+  rows.push(...cluster.image.configs)
+  t.same(rows, fixtureRows(2))
+})
+
 t.test('a deleted topic leaves no throttle', async (t) => {
   const cluster = draining()
   cluster.tick()
@@ -63,18 +137,9 @@ t.test('a throttle that the brokers do not obey is not set, and the status says 
 t.test(
   'a controller without the balancer reads the rows of format 1, and removes their throttles',
   async (t) => {
-    const fixture = new URL('../fixtures/balancer-rows-1.json', import.meta.url)
-    const writer = draining()
-    writer.tick()
-    writer.run('alterBalancer', { paused: true, topics: [{ name: 'b', exempt: true }] })
-    const written = [...writer.image.configs]
-    const rows = JSON.parse(readFileSync(fixture, 'utf8')) as typeof written
-    t.same(written, rows)
-
     const cluster = new BalancedCluster(range(3), { balancer: false })
     cluster.create('a', [[1, 3]])
-    const records = rows.map((row) => ({ type: 'configs', set: row }) as const)
-    cluster.state = cluster.engine.fold(cluster.state, cluster.engine.encodeRecords(records), { now: 0 })
+    const records = load(cluster, 1)
     t.match(cluster.status, {
       state: 'off',
       paused: true,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import type { ControllerSettings } from '../../src/operations/settings.ts'
+import { balancerCopies } from '../../src/state/balancer-copies.ts'
 import { logComparison } from '../../src/state/comparison.ts'
 import type { Partition } from '../../src/state/partition.ts'
 import { OurController } from '../oracle/our-controller.ts'
@@ -32,7 +33,7 @@ export class TestCluster extends OurController {
       partitionsInTurn,
       settings,
     )
-    this.#features = haveStorage ? [...features, logComparison] : features
+    this.#features = haveStorage ? [...features, logComparison, balancerCopies] : features
     for (const brokerId of brokers) {
       this.register(brokerId)
       this.beat(brokerId)

@@ -29,6 +29,7 @@ const balancer = z.strictObject({
   replaceAfterMs: z.int().min(1).optional(),
   maxCopiesPerBroker: z.int().min(1).max(100).optional(),
   throttleBytesPerSecond: z.int().min(1).optional(),
+  tolerance: z.number().min(0).max(1).optional(),
 })
 
 /** A SASL mechanism. */

@@ -79,6 +79,7 @@ export const inputs: {
   reportLogEnds: { ...broker, logs: [] },
   adoptTopic: { topicId: 'K0nhSs5RSLy39-FQstbAow', name: 'adopted' },
   fenceSilentBrokers: {},
+  reportBalancerCopies: { brokerId: 1, brokerEpoch: 0, room: null, copies: [] },
   runBalancer: {},
   balanceLeaders: {},
   electUncleanLeaders: {},

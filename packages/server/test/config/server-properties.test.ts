@@ -39,6 +39,9 @@ t.test('the keys of the balancer take effect only with quorate.balancer.enable',
       'server.properties',
     )
   t.match(parse('enable=true', 'max.copies.per.broker=5').config.balancer, { maxCopiesPerBroker: 5 })
+  t.match(parse('enable=true', 'tolerance=0.2').config.balancer, { tolerance: 0.2 })
+  for (const value of ['20', '20%'])
+    t.throws(() => parse('enable=true', `tolerance=${value}`), /balancer.tolerance/)
   t.match(parse('max.copies.per.broker=5'), {
     config: { balancer: undefined },
     notices: [/ignored: quorate.balancer.max/],

@@ -1,6 +1,14 @@
 import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
-import { drainedBrokers, drains, exemptions, lastStatus, ownMoves, pause } from '../../state/balancer-rows.ts'
+import {
+  drainedBrokers,
+  drains,
+  exemptions,
+  lastStatus,
+  ownMoves,
+  pause,
+  rooms,
+} from '../../state/balancer-rows.ts'
 import { cluster } from '../../state/cluster.ts'
 import { topicNameFault } from '../../topic-name.ts'
 import type { Settings } from '../settings.ts'
@@ -25,7 +33,8 @@ export const alterBrokerDrain = command(
 )
 
 /**
- * Pauses or resumes the balancer, and exempts topics from all plans. Running reassignments continue.
+ * Pauses or resumes the balancer, and exempts topics from all plans. Running reassignments continue. Resuming also lets it
+ * try the brokers again on which a copy did not fit.
  *
  * Refuses with INVALID_TOPIC_EXCEPTION, or with POLICY_VIOLATION if over 1,000 topics would be exempt.
  */
@@ -41,7 +50,12 @@ export const alterBalancer = command(
   },
   (tx, { paused, topics }) => {
     if (paused === true) pause.set(tx, '', true)
-    if (paused === false) pause.delete(tx)
+    if (paused === false) {
+      pause.delete(tx)
+      for (const id of rooms.keys(tx))
+        if (rooms.get(tx, id)!.isLow) rooms.set(tx, id, { isLow: true, neededBytes: 0 })
+        else rooms.delete(tx, id)
+    }
     for (const { name, exempt } of topics) {
       const message = topicNameFault(name)
       if (message !== undefined) return refuse('INVALID_TOPIC_EXCEPTION', { message })

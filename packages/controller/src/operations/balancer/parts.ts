@@ -1,5 +1,6 @@
 import type { Settings } from '../settings.ts'
 import { alterBalancer, alterBrokerDrain, describeBalancer } from './controls.ts'
+import { reportBalancerCopies } from './copy-reports.ts'
 import { planReassignments } from './plan-moves.ts'
 import { runBalancer } from './run-balancer.ts'
 
@@ -10,6 +11,7 @@ export function balancerParts(settings: Settings) {
     alterBalancer,
     describeBalancer: describeBalancer(settings),
     planReassignments,
+    reportBalancerCopies,
     runBalancer: runBalancer(settings),
   }
 }

@@ -2,7 +2,7 @@ import { again, command, type Image, refuse } from '@quorate/store/core'
 import { type ClusterView, cluster } from '../../state/cluster.ts'
 import { looking } from '../../state/looking.ts'
 import { perTerm } from './per-term.ts'
-import { planInput, rolesOf } from './planner/input.ts'
+import { type PlannedImage, planInput, rolesOf } from './planner/input.ts'
 import { explain } from './planner/obstacles.ts'
 import { type Plan, plan } from './planner/plan.ts'
 import { finish, type Steps } from './planner/steps.ts'
@@ -25,7 +25,8 @@ export interface MovePlan {
  * Plans the reassignments that replace lost and drained replicas, spread each partition over the racks, and even the brokers'
  * replicas and preferred leaders, in that order. While any other broker is fenced, it plans only the replacements.
  *
- * It never changes a replication factor, or targets a broker that is fenced, drained or full. It leaves exempt topics, partitions
+ * It never changes a replication factor, or targets a broker that is fenced, drained or full, or one that has reported a lack of
+ * room to the balancer. It leaves exempt topics, partitions
  * without a leader and an operator's running reassignments alone. It is pure, and blocks while it reads every partition; the
  * command `planReassignments` plans in steps.
  *
@@ -39,7 +40,7 @@ export function planMoves(
   const { lost = [] } = options
   if (!Array.isArray(lost) || !lost.every(Number.isInteger))
     throw new TypeError('planMoves: lost must be an array of broker ids')
-  return named(image, finish(plan(planInput(image, rolesOf(image, lost)))))
+  return named(image, finish(plan(planInput(() => image, rolesOf(image, lost)))))
 }
 
 /** A topic may have been deleted since the plan began. */
@@ -69,7 +70,13 @@ const maxPlans = 4
 /** A call that has taken no step for this long has ended. */
 const abandonedMs = 10_000
 
-const plansOf = perTerm(() => new Map<string, { readonly steps: Steps<Plan>; readonly atMs: number }>())
+interface Planning {
+  readonly steps: Steps<Plan>
+  tx: PlannedImage
+  atMs: number
+}
+
+const plansOf = perTerm(() => new Map<string, Planning>())
 
 /**
  * Returns what `planMoves` does for the current image, and changes nothing. It takes several steps, so call it with `execute`.
@@ -78,15 +85,22 @@ const plansOf = perTerm(() => new Map<string, { readonly steps: Steps<Plan>; rea
  */
 export const planReassignments = command({ ...cluster, looking }, {}, (tx, _, { callId, up }) => {
   const plans = plansOf(tx)
-  const begun = plans.get(callId)?.steps
+  const begun = plans.get(callId)
   for (const [id, { atMs }] of plans) if (id === callId || up - atMs > abandonedMs) plans.delete(id)
   if (plans.size >= maxPlans)
     return refuse('THROTTLING_QUOTA_EXCEEDED', {
       message: `${maxPlans} plans are being computed; retry later`,
     })
-  const steps = begun ?? plan(planInput(tx, rolesOf(tx, [])))
-  const step = steps.next()
+  const planning = begun ?? beginPlan(tx)
+  planning.tx = tx
+  planning.atMs = up
+  const step = planning.steps.next()
   if (step.done === true) return named(tx, step.value)
-  plans.set(callId, { steps, atMs: up })
+  plans.set(callId, planning)
   return again
 })
+
+function beginPlan(tx: PlannedImage): Planning {
+  const current = { tx, atMs: 0 }
+  return Object.assign(current, { steps: plan(planInput(() => current.tx, rolesOf(tx, []))) })
+}

@@ -20,5 +20,5 @@ export const runBalancer = (settings: Settings) => {
     (tx, _, at) => (balancerOf(tx)?.step(tx, at.up, Reflect.get(at, 'term') as number) ? again : undefined),
     options && { every: Math.min(500, options.sessionTimeoutMs / 8) },
   )
-  return options === undefined ? run : withHealth(run, () => balancerHealth)
+  return options === undefined ? run : withHealth(run, balancerHealth)
 }

@@ -1,10 +1,11 @@
 /** The reassignments of the balancer. Their rows tell them from an operator's, also on the next active controller. */
 import { moveKey, type OwnMove, ownMoves } from '../../state/balancer-rows.ts'
 import type { Cluster } from '../../state/cluster.ts'
+import { comparisonLevel } from '../../state/comparison.ts'
 import type { Partition } from '../../state/partition.ts'
 import { hasTarget, isReassigning } from '../../state/reassigning.ts'
 import { changePartition } from './change-partition.ts'
-import { removeRates, throttle, unthrottle } from './own-throttles.ts'
+import { needsConfigs, removeRates, throttle, unthrottle } from './own-throttles.ts'
 import { towards } from './reassignment.ts'
 import { rulesByTopic } from './rules.ts'
 
@@ -18,18 +19,34 @@ export function startMove(
   const { topicId, partitionId } = before
   const earlier = ownMoves.get(tx, moveKey(before))
   if (earlier !== undefined) unthrottle(tx, earlier)
-  const rules = rulesByTopic(tx)(topicId)
-  changePartition(tx, before, towards(replicas, before), rules)
+  changePartition(tx, before, towards(replicas, before), rulesByTopic(tx)(topicId))
   const elects = earlier?.elects === true || replicas[0] !== before.replicas[0]
   const move = { topicId, partitionId, replicas, elects }
   const after = endMove(tx, move)
-  if (after === undefined) return
+  if (after !== undefined)
+    keepMove(tx, move, after, needsConfigs(tx), bytesPerSecond ?? earlier?.bytesPerSecond)
+}
+
+/**
+ * Logs a running move with its throttle, and adds or removes its configs.
+ *
+ * @param withConfigs - see `needsConfigs`
+ * @param bytesPerSecond - without it, the move keeps its throttle, which may be only in the configs of release 0.11
+ */
+export function keepMove(
+  tx: Cluster,
+  move: OwnMove,
+  partition: Partition,
+  withConfigs: boolean,
+  bytesPerSecond: number | undefined = move.bytesPerSecond,
+): void {
+  if (bytesPerSecond === undefined) return ownMoves.set(tx, moveKey(move), move)
   // Only Kafka's partitions obey the throttle.
-  const isThrottled = bytesPerSecond !== undefined && rules.comparisonLevel(before.leader) > 0
-  ownMoves.set(tx, moveKey(move), {
-    ...move,
-    throttled: isThrottled ? throttle(tx, after, bytesPerSecond) : undefined,
-  })
+  const isListed = withConfigs && partition.replicas.some((id) => comparisonLevel(tx.brokers.get(id)) > 0)
+  if (!isListed) unthrottle(tx, move)
+  const throttled = isListed ? throttle(tx, partition, move, bytesPerSecond) : undefined
+  const { topicId, partitionId, replicas, elects } = move
+  ownMoves.set(tx, moveKey(move), { topicId, partitionId, replicas, elects, throttled, bytesPerSecond })
 }
 
 /** Cleans up after a move if its reassignment has ended. @returns the partition if it has not */
@@ -50,11 +67,16 @@ export function endMove(tx: Cluster, move: OwnMove): Partition | undefined {
 
 /** Cleans up after a balancer that has been turned off. @returns whether work remains */
 export function endAbandonedMoves(tx: Cluster): boolean {
-  const moves = ownMoves.values(tx)
-  let ended = 0
-  for (const move of moves) if (endMove(tx, move) === undefined && ++ended === endsInStep) return true
-  if (ended === moves.length) removeRates(tx)
+  const withConfigs = needsConfigs(tx)
+  let changed = 0
+  for (const move of ownMoves.values(tx)) {
+    const partition = endMove(tx, move)
+    if (partition !== undefined) keepMove(tx, move, partition, withConfigs)
+    const isSame = JSON.stringify(ownMoves.get(tx, moveKey(move))) === JSON.stringify(move)
+    if (!isSame && ++changed === changesInStep) return true
+  }
+  removeRates(tx)
   return false
 }
 
-const endsInStep = 50
+const changesInStep = 50

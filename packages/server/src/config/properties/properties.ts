@@ -69,6 +69,13 @@ export class Properties {
     throw this.invalid(key, 'must be an integer')
   }
 
+  decimal(key: string): number | undefined {
+    const value = this.text(key)
+    if (value === undefined) return undefined
+    if (/^[+-]?(\d+\.?\d*|\.\d+)$/.test(value)) return Number(value)
+    throw this.invalid(key, 'must be a number')
+  }
+
   boolean(key: string): boolean | undefined {
     const value = this.text(key)?.toLowerCase()
     if (value === undefined) return undefined

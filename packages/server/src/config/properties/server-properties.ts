@@ -30,6 +30,7 @@ const balancerNumbers = {
   maxCopiesPerBroker: 'quorate.balancer.max.copies.per.broker',
   throttleBytesPerSecond: 'quorate.balancer.throttle.bytes.per.second',
 }
+const balancerTolerance = 'quorate.balancer.tolerance'
 
 const kafkaNumbers = {
   offsetsTopicPartitions: 'offsets.topic.num.partitions',
@@ -70,6 +71,7 @@ const kafkaLists = {
 const origins: Readonly<Record<string, string>> = {
   ...nodeNumbers,
   ...balancerNumbers,
+  tolerance: balancerTolerance,
   ...kafkaNumbers,
   groupProtocols: kafkaLists.groupProtocols.key,
   nodeId: 'node.id',
@@ -142,7 +144,9 @@ function translate(file: Properties): ServerProperties {
     ...controllers,
     ...(waitForPeers !== undefined && { waitForPeers }),
     ...(pipelinesFetches !== undefined && { pipelinesFetches }),
-    ...(file.boolean('quorate.balancer.enable') === true && { balancer: numbers(file, balancerNumbers) }),
+    ...(file.boolean('quorate.balancer.enable') === true && {
+      balancer: { ...numbers(file, balancerNumbers), tolerance: file.decimal(balancerTolerance) },
+    }),
     tls: nodeTls(file, listeners),
     rack: file.text('broker.rack'),
     ...authorizerOf(file, listeners),

@@ -1,10 +1,10 @@
-import type { Cluster } from '../../../state/cluster.ts'
 import type { Heard } from '../../../state/heartbeats.ts'
+import type { Reported } from '../copy-reports.ts'
 import { type BrokerRole, rolesOf } from '../planner/input.ts'
 import { Durations } from './durations.ts'
 import { type BalancerOptions, overdueMs } from './options.ts'
 
-export type Listening = Cluster & { readonly heartbeats: ReadonlyMap<number, Heard> }
+export type Listening = Reported & { readonly heartbeats: ReadonlyMap<number, Heard> }
 
 /** A silence is logged this often within the delay, so a failover prolongs the delay by at most such a part. */
 const recordsInDelay = 10
@@ -23,15 +23,20 @@ export class Absences {
     this.#options = options
   }
 
-  roles(tx: Listening, up: number): BrokerRole[] {
+  /** @param held - the number of replicas on each broker that has any */
+  roles(tx: Listening, up: number, held: ReadonlyMap<number, number>): BrokerRole[] {
     const fenced = Array.from(tx.brokers).flatMap((broker) => (broker.fenced ? [broker.brokerId] : []))
     const lost = this.#lostAmong(tx, fenced, up)
+    // A lost broker that has been replaced is no sign of an outage, and nothing waits for it.
+    const missed = lost.filter((id) => held.has(id))
+    const silent = fenced.length - (lost.length - missed.length)
+    const counted = tx.brokers.size - (lost.length - missed.length)
     // So many at once suggest an outage, and the others may lack the room for their replicas.
-    const isOutage = fenced.length * 3 > tx.brokers.size
+    const isOutage = silent * 3 > counted
     // Brokers return from an outage one by one, and the last third must not be replaced meanwhile.
     if (this.#lostInOutage.some((id) => tx.brokers.has(id) && !lost.includes(id)))
       this.#startGrace(tx, fenced, up)
-    this.#lostInOutage = isOutage ? lost : []
+    this.#lostInOutage = isOutage ? missed : []
     const isInGrace = up < this.#graceStartMs + this.#options.replaceAfterMs
     const roles = rolesOf(tx, isInGrace ? [] : lost).map((broker) =>
       isOutage && broker.isLeaving ? kept(broker) : broker,
@@ -41,8 +46,8 @@ export class Absences {
     )
     this.#away.update(away, up)
     const late = away.find((id) => this.#away.of(id) >= this.#options.replaceAfterMs + overdueMs)
-    if (isOutage && lost.length > 0)
-      this.stall = `${fenced.length} of ${tx.brokers.size} brokers are silent, which is over a third, so only unregistered ones are replaced; start or unregister broker ${lost.slice(0, 10).join(', ')}`
+    if (isOutage && missed.length > 0)
+      this.stall = `${silent} of ${counted} brokers are silent, which is over a third, so only unregistered ones are replaced; start or unregister broker ${missed.slice(0, 10).join(', ')}`
     else if (late === undefined) this.stall = undefined
     else
       this.stall = `broker ${late} sends heartbeats but does not serve, so replicas are not evened; restart it or drain it`

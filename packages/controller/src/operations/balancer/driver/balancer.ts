@@ -8,18 +8,24 @@ import {
   balancerStatus,
   drainedBrokers,
   drains,
+  evened,
   exemptions,
   lastStatus,
+  moveKey,
   ownMoves,
   pause,
+  rooms,
+  rowsVersion,
 } from '../../../state/balancer-rows.ts'
 import { isActive } from '../../../state/activity.ts'
+import { pacesCopies } from '../../../state/balancer-copies.ts'
 import { comparisonLevel } from '../../../state/comparison.ts'
 import type { Partition } from '../../../state/partition.ts'
 import { hasTarget } from '../../../state/reassigning.ts'
-import { endMove } from '../../partitions/own-moves.ts'
-import { removeRates } from '../../partitions/own-throttles.ts'
-import { type BrokerRole, planInput } from '../planner/input.ts'
+import { endMove, keepMove } from '../../partitions/own-moves.ts'
+import { needsConfigs, removeRates } from '../../partitions/own-throttles.ts'
+import { reportsOf } from '../copy-reports.ts'
+import { type BrokerRole, type PlanInput, planInput } from '../planner/input.ts'
 import { explain } from '../planner/obstacles.ts'
 import { type Move, type Plan, plan } from '../planner/plan.ts'
 import { Budget, readUnits, type Steps } from '../planner/steps.ts'
@@ -29,12 +35,16 @@ import { CopyLimits } from './copy-limits.ts'
 import { Dispatch } from './dispatch.ts'
 import type { BalancerOptions } from './options.ts'
 import { PartitionWatch } from './partition-watch.ts'
+import { cancelIfNeedless, pausedOn } from './paused-copies.ts'
+import { noteReplacements } from './replacements.ts'
 import { RunningMoves } from './running-moves.ts'
 
 /** Starting or ending a move, with its throttles. */
 const writeUnits = 5_000
 /** The wait after a plan, unless a broker changes. It keeps the planning for a stream of new topics near 1% of a core. */
 const restMsPerPartition = 0.1
+
+type Paused = PlanInput['paused']
 
 export class Balancer {
   readonly #options: BalancerOptions
@@ -76,28 +86,54 @@ export class Balancer {
     // The other voters must not wait for the first plan to learn that this controller has a balancer.
     if (balancerStatus(this.#tx, term) === undefined)
       lastStatus.set(this.#tx, '', { state: 'idle', message: null, ...lastStatus.get(this.#tx), term })
-    // A controller of 0.10 leaves the drain of a broker that it unregisters.
-    for (const id of drainedBrokers(this.#tx)) if (!this.#tx.brokers.has(id)) drains.delete(this.#tx, id)
+    forgetAbsent(this.#tx)
     const running = yield* this.#endMoves()
     yield* this.#watch.follow(this.#tx.partitions.rows)
     const roles = this.#roles()
     const status: BalancerStatus = pause.get(this.#tx)
       ? { state: 'paused', message: null }
       : yield* this.#balance(roles, running)
-    if (ownMoves.keys(this.#tx).length === 0) removeRates(this.#tx)
-    lastStatus.set(this.#tx, '', { ...status, term })
+    removeRates(this.#tx)
+    lastStatus.set(this.#tx, '', { ...status, term, version: rowsVersion })
   }
 
   /** @returns the partitions that the balancer is still moving */
   *#endMoves(): Steps<Partition[]> {
     const running: Partition[] = []
+    const withConfigs = needsConfigs(this.#tx)
     for (const key of ownMoves.keys(this.#tx)) {
       const move = ownMoves.get(this.#tx, key)!
       const partition = endMove(this.#tx, move)
-      if (partition !== undefined && hasTarget(partition, move.replicas)) running.push(partition)
-      if (this.#budget.spend(partition === undefined ? writeUnits : 5 * readUnits)) yield
+      if (partition !== undefined) {
+        keepMove(this.#tx, move, partition, withConfigs, this.#options.throttleBytesPerSecond)
+        if (hasTarget(partition, move.replicas)) running.push(partition)
+      }
+      const hasConfigs = withConfigs || move.throttled !== undefined
+      if (this.#budget.spend(partition === undefined || hasConfigs ? writeUnits : 10 * readUnits)) yield
     }
     return running
+  }
+
+  /** @returns the moves that continue, and the broker of each paused one */
+  *#reviewPaused(
+    all: readonly Partition[],
+    roles: readonly BrokerRole[],
+  ): Steps<{ running: Partition[]; paused: Map<string, number> }> {
+    const running: Partition[] = []
+    const paused = new Map<string, number>()
+    for (const known of all) {
+      const brokerId = pausedOn(this.#tx, known)
+      // Other commands may have changed the partition since it was read.
+      const now =
+        brokerId === undefined ? undefined : this.#tx.partitions.get([known.topicId, known.partitionId])
+      const isCancelled =
+        now?.partitionEpoch === known.partitionEpoch && cancelIfNeedless(this.#tx, now, roles)
+      if (!isCancelled) running.push(known)
+      if (!isCancelled && brokerId !== undefined) paused.set(moveKey(known), brokerId)
+      if (this.#budget.spend(isCancelled ? writeUnits : 3 * readUnits)) yield
+    }
+    if (running.length < all.length) yield* this.#watch.follow(this.#tx.partitions.rows)
+    return { running, paused }
   }
 
   #roles(): BrokerRole[] {
@@ -106,11 +142,13 @@ export class Balancer {
       if (this.#watch.full.has(broker.brokerId)) return { ...broker, role: 'full' }
       return this.#busy.ids.includes(broker.brokerId) ? { ...broker, role: 'busy' } : broker
     }
-    return this.#absences.roles(this.#tx, this.#up).map(refined)
+    return this.#absences.roles(this.#tx, this.#up, this.#watch.held).map(refined)
   }
 
-  *#balance(known: readonly BrokerRole[], running: readonly Partition[]): Steps<BalancerStatus> {
-    const roles = (yield* this.#planIfDue(known, running.length > 0)) ? this.#roles() : known
+  *#balance(known: readonly BrokerRole[], moves: readonly Partition[]): Steps<BalancerStatus> {
+    noteReplacements(this.#tx, known, this.#watch.held)
+    const { running, paused } = yield* this.#reviewPaused(moves, known)
+    const roles = (yield* this.#planIfDue(known, paused, running.length > 0)) ? this.#roles() : known
     const limits = new CopyLimits(this.#options.maxCopiesPerBroker, this.#watch.catchingUp)
     const { receivers, stall } = this.#running.review(this.#tx, running, roles, limits, this.#up)
     const dispatch = new Dispatch(this.#options, roles, limits, receivers.size > 0)
@@ -128,32 +166,39 @@ export class Balancer {
   }
 
   /** @returns whether it has planned */
-  *#planIfDue(roles: readonly BrokerRole[], isMoving: boolean): Steps<boolean> {
-    if (!this.#isPlanDue(roles, isMoving)) return false
-    const premises = this.#premises(roles)
-    this.#watch.hasChanged = false
-    const planned = yield* plan(planInput(this.#tx, roles))
+  *#planIfDue(roles: readonly BrokerRole[], paused: Paused, isMoving: boolean): Steps<boolean> {
+    if (!this.#isPlanDue(roles, paused, isMoving)) return false
+    const premises = this.#premises(roles, paused)
+    this.#watch.hasChanged = this.#watch.hasShrunk = false
+    const members = this.#options.tolerance > 0 ? membersOf(roles) : undefined
+    if (evened.get(this.#tx) !== members) evened.delete(this.#tx)
+    const tolerance = evened.get(this.#tx) === undefined ? 0 : this.#options.tolerance
+    const planned = yield* plan({ ...planInput(() => this.#tx, roles), paused, tolerance })
+    const isDone = planned.moves.length + planned.away.length + this.#busy.ids.length === 0 && !isMoving
+    if (isDone && members !== undefined) evened.set(this.#tx, '', members)
     this.#last = { plan: planned, premises, atMs: this.#up }
     this.#queue = planned.moves
     return true
   }
 
-  #isPlanDue(roles: readonly BrokerRole[], isMoving: boolean): boolean {
+  #isPlanDue(roles: readonly BrokerRole[], paused: Paused, isMoving: boolean): boolean {
     if (this.#last === undefined) return true
     const { plan: last, premises, atMs } = this.#last
     // A broker's absence adds no move to an empty plan, so a rolling restart needs no scan.
     const isAtRest = last.moves.length + last.obstacles.length + last.away.length === 0
-    if (this.#premises(isAtRest ? roles.map(asPresent) : roles) !== premises) return true
+    if (this.#premises(isAtRest ? roles.map(asPresent) : roles, paused) !== premises) return true
     // Only an empty plan proves that the work is done: the leader may have refused a step's writes.
     if (last.moves.length > 0 && this.#queue.length === 0 && !isMoving) return true
     // A blocked replacement may have become possible.
     const restMs = (this.#tx.partitions.size * restMsPerPartition) / (last.obstacles.length > 0 ? 10 : 1)
-    return this.#watch.hasChanged && !this.#hasStarted && this.#up - atMs >= restMs
+    const awaitsRoom = last.obstacles.some(({ lowId }) => lowId !== undefined)
+    const hasChanged = this.#watch.hasChanged || (awaitsRoom && this.#watch.hasShrunk)
+    return hasChanged && !this.#hasStarted && this.#up - atMs >= restMs
   }
 
   /** What a plan depends on, beside the partitions. */
-  #premises(roles: readonly BrokerRole[]): string {
-    return JSON.stringify([roles, exemptions.keys(this.#tx)])
+  #premises(roles: readonly BrokerRole[], paused: Paused): string {
+    return JSON.stringify([roles, [...paused], exemptions.keys(this.#tx)])
   }
 
   #status(roles: readonly BrokerRole[], slowMove: string | undefined, isMoving: boolean): BalancerStatus {
@@ -170,10 +215,26 @@ export class Balancer {
     if (away !== undefined) return `waiting for broker ${away.brokerId}, which is fenced or stopping`
     const [busy] = this.#busy.ids
     if (busy !== undefined) return `waiting for the replicas of broker ${busy} to catch up`
+    const low = roles.find(({ isLow, hasDropped, isLeaving }) => (isLow || hasDropped) && !isLeaving)
+    if (low !== undefined) return `broker ${low.brokerId} is not filled, because its disk lacks room`
     if (this.#options.throttleBytesPerSecond === undefined || roles.length === 0) return null
     const isObeyed = Array.from(this.#tx.brokers).some((broker) => comparisonLevel(broker) > 0)
     return isObeyed ? null : 'throttleBytesPerSecond has no effect, because no broker has `replication`'
   }
+}
+
+/** Deletes what is known of brokers that have been unregistered, or rolled back to a release that reports no room. */
+function forgetAbsent(tx: Listening): void {
+  for (const id of drainedBrokers(tx)) if (!tx.brokers.has(id)) drains.delete(tx, id)
+  const isSilent = (id: number): boolean => !pacesCopies(tx.brokers.get(id))
+  for (const id of rooms.keys(tx)) if (isSilent(Number(id))) rooms.delete(tx, id)
+  for (const id of reportsOf(tx).keys()) if (isSilent(id)) reportsOf(tx).delete(id)
+}
+
+/** The brokers that share the replicas. A restart or a full disk does not change them. */
+function membersOf(roles: readonly BrokerRole[]): string {
+  const members = roles.filter(({ role, isLeaving }) => role !== 'bare' && !isLeaving)
+  return members.map(({ brokerId, rack }) => `${brokerId}:${rack ?? ''}`).join()
 }
 
 function asPresent(broker: BrokerRole): BrokerRole {

@@ -33,6 +33,11 @@ export class CopyLimits {
     this.#overduePairs.add(`${sender}:${receiver}`)
   }
 
+  /** A paused copy takes no bandwidth, and must not hold up one that a partition needs to reach its minimum ISR. */
+  countPaused(receiver: number): void {
+    add(this.#receives, receiver, -1)
+  }
+
   canReceive(receiver: number): boolean {
     return this.#hasRoom(this.#receives.get(receiver), this.#overdueReceives.get(receiver))
   }

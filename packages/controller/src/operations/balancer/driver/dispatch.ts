@@ -1,14 +1,17 @@
 import { isActive } from '../../../state/activity.ts'
 import { drains, exemptions, moveKey, ownMoves, pause } from '../../../state/balancer-rows.ts'
 import type { Cluster } from '../../../state/cluster.ts'
+import { isBelowMinimum } from '../../../state/minimum-isr.ts'
 import type { Partition } from '../../../state/partition.ts'
 import { hasTarget, isReassigning } from '../../../state/reassigning.ts'
 import { startMove } from '../../partitions/own-moves.ts'
-import type { BrokerRole } from '../planner/input.ts'
+import { noteDropped, type Reported } from '../copy-reports.ts'
+import { type BrokerRole, minimumOf } from '../planner/input.ts'
 import type { Move } from '../planner/plan.ts'
 import type { CopyLimits } from './copy-limits.ts'
 import type { BalancerOptions } from './options.ts'
 import { add } from './partition-watch.ts'
+import { pausedOn } from './paused-copies.ts'
 
 /** Starts the planned moves for which there is room in one run. The plan is older than the image, so each move is checked again. */
 export class Dispatch {
@@ -38,7 +41,7 @@ export class Dispatch {
   }
 
   /** @returns whether it has started a reassignment */
-  offer(tx: Cluster, move: Move): boolean {
+  offer(tx: Reported, move: Move): boolean {
     const outcome = move.reason === 'leaders' ? this.#reorder(tx, move) : this.#copy(tx, move)
     if (outcome === 'waits') this.waiting.push(move)
     this.hasStarted ||= outcome === 'started'
@@ -59,7 +62,7 @@ export class Dispatch {
   }
 
   /** A reassignment adds one replica, so that a move of several stays within the limits. */
-  #copy(tx: Cluster, move: Move): Outcome {
+  #copy(tx: Reported, move: Move): Outcome {
     const { from, replicas } = move
     const added = replicas.filter((id) => !from.includes(id))
     for (const id of added) this.awaited.add(id)
@@ -67,9 +70,16 @@ export class Dispatch {
     if (receiver === undefined) return 'waits'
     const partition = currentOf(tx, move)
     if (partition === undefined) return 'obsolete'
-    const source = this.#sourceFor(move, partition, receiver)
+    // The copy that lacked room has ended after all.
+    if (move.reason === 'full' && !isReassigning(partition)) return 'obsolete'
+    const paused = pausedOn(tx, partition)
+    const source = this.#sourceFor(move, partition, receiver, paused)
     if (source === undefined || !this.#isAllowed(tx, partition, receiver)) return 'waits'
+    const isLow = this.#brokers.get(receiver)!.isLow
+    if (isLow && !isBelowMinimum(partition, minimumOf(tx, partition.topicId))) return 'obsolete'
     if (!this.#limits.take(partition.leader, receiver)) return 'waits'
+    const isFull = this.#brokers.get(source)?.role === 'full' && partition.addingReplicas.includes(source)
+    if (source === paused || isFull) noteDropped(tx, source)
     const next = added.length === 1 ? replicas : from.with(from.indexOf(source), receiver)
     startMove(tx, partition, next, this.#options.throttleBytesPerSecond)
     if (added.length > 1) this.waiting.push({ ...move, from: next })
@@ -78,8 +88,13 @@ export class Dispatch {
   }
 
   /** The replica that `receiver` replaces; `undefined` if none may go now. */
-  #sourceFor({ from, replicas }: Move, partition: Partition, receiver: number): number | undefined {
-    const mustGo = (id: number): boolean => isGivenUp(this.#brokers.get(id))
+  #sourceFor(
+    { from, replicas }: Move,
+    partition: Partition,
+    receiver: number,
+    paused: number | undefined,
+  ): number | undefined {
+    const mustGo = (id: number): boolean => id === paused || isGivenUp(this.#brokers.get(id))
     const leaving = from.filter((id) => !replicas.includes(id))
     const { addingReplicas, isr } = partition
     if (isReassigning(partition)) {

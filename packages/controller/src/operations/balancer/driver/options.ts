@@ -6,10 +6,11 @@ export interface BalancerOptions {
   readonly replaceAfterMs: number
   readonly maxCopiesPerBroker: number
   readonly throttleBytesPerSecond?: number | undefined
+  readonly tolerance: number
   readonly sessionTimeoutMs: number
 }
 
-/** A copy or a wait that lasts this long is reported. The controller cannot see its progress, so it is never cancelled. */
+/** A copy or a wait that shows no progress for this long is reported. Slow is not failed, so it is never cancelled. */
 export const overdueMs = 900_000
 
 /** @returns undefined if the balancer is off @throws TypeError */
@@ -23,6 +24,7 @@ export function balancerOptions({ balancer, sessionTimeoutMs }: Settings): Balan
         .default(Math.max(300_000, sessionTimeoutMs)),
       maxCopiesPerBroker: z.int().min(1).max(100).default(2),
       throttleBytesPerSecond: z.int().min(1).optional(),
+      tolerance: z.number().min(0).max(1).default(0),
     })
     .safeParse(balancer === true ? {} : balancer)
   if (error === undefined) return { ...data, sessionTimeoutMs }

@@ -8,6 +8,10 @@ import { Budget, readUnits, type Steps } from '../planner/steps.ts'
 export class PartitionWatch {
   /** Whether a new plan could differ from the last. A change of an ISR or of the leader alone does not set it. */
   hasChanged = false
+  /** Whether an ISR has shrunk, after which its partition may need a broker without room. */
+  hasShrunk = false
+  /** By broker: all its replicas. */
+  readonly held: Map<number, number> = new Map()
   /** By broker: its replicas that are copying from a leader, in a reassignment or after a restart. */
   readonly catchingUp: Map<number, number> = new Map()
   /** By broker: its replicas that are offline because its disk is full. */
@@ -37,6 +41,7 @@ export class PartitionWatch {
     if (before !== undefined) this.#count(before, -1)
     if (after !== undefined) this.#count(after, 1)
     this.hasChanged ||= before === undefined || after === undefined || !plansAlike(before, after)
+    this.hasShrunk ||= after !== undefined && before !== undefined && after.isr.length < before.isr.length
     for (const id of after?.isr ?? []) if (before?.isr.includes(id) === false) this.advanced.add(id)
   }
 
@@ -44,6 +49,7 @@ export class PartitionWatch {
     { replicas, isr, leader, directories, addingReplicas, removingReplicas }: Partition,
     change: number,
   ): void {
+    for (const id of replicas) add(this.held, id, change)
     if (isr.length === replicas.length && !directories.includes(OfflineDirectory.diskFull)) return
     for (const [index, id] of replicas.entries()) {
       const directory = directories[index]

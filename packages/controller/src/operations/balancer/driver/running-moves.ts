@@ -1,17 +1,19 @@
 import { moveKey } from '../../../state/balancer-rows.ts'
-import type { Cluster } from '../../../state/cluster.ts'
 import { OfflineDirectory, replicaDirectory } from '../../../state/offline-directory.ts'
 import type { Partition } from '../../../state/partition.ts'
 import { targetOf } from '../../../state/reassigning.ts'
+import { type Reported, reportsOf } from '../copy-reports.ts'
 import type { BrokerRole } from '../planner/input.ts'
 import type { CopyLimits } from './copy-limits.ts'
 import { isGivenUp } from './dispatch.ts'
 import { Durations } from './durations.ts'
+import { LagTrend } from './lag-trend.ts'
 import { overdueMs } from './options.ts'
+import { pausedOn } from './paused-copies.ts'
 
 /** What the balancer's reassignments are doing. */
 export interface Progress {
-  /** The brokers that receive a copy which is neither stopped nor overdue. */
+  /** The brokers that receive a copy which is neither stopped nor stalled. */
   readonly receivers: ReadonlySet<number>
   readonly stall: string | undefined
 }
@@ -19,9 +21,10 @@ export interface Progress {
 /** Times the balancer's reassignments, and counts their copies against the limits. */
 export class RunningMoves {
   readonly #ages = new Durations<string>()
+  #trends = new Map<string, LagTrend>()
 
   review(
-    tx: Cluster,
+    tx: Reported,
     running: readonly Partition[],
     roles: readonly BrokerRole[],
     limits: CopyLimits,
@@ -29,6 +32,7 @@ export class RunningMoves {
   ): Progress {
     const keys = running.map((partition) => `${moveKey(partition)}:${partition.addingReplicas.join()}`)
     this.#ages.update(keys, up)
+    this.#trends = new Map(keys.map((key) => [key, this.#trends.get(key) ?? new LagTrend()]))
     const brokers = new Map(roles.map((broker) => [broker.brokerId, broker]))
     const receivers = new Set<number>()
     let stall: string | undefined
@@ -38,12 +42,18 @@ export class RunningMoves {
       const lags = (id: number): boolean => !isr.includes(id)
       const receiver = addingReplicas.find(lags) ?? targetOf(partition).find(lags) ?? targetOf(partition)[0]!
       const broker = brokers.get(receiver)
-      const stop = stopOf(partition, receiver)
+      const trend = this.#trends.get(keys[index]!)!
+      trend.update(reportsOf(tx).get(receiver)?.copies.get(moveKey(partition))?.lag, up)
+      const isStalled = isOverdue && up - trend.shrunkMs >= overdueMs
+      const paused = pausedOn(tx, partition)
+      if (paused !== undefined && replicaDirectory(partition, paused) !== OfflineDirectory.diskFull)
+        limits.countPaused(paused)
+      const stop = stopOf(partition, receiver, paused)
       if (stop === undefined && !isGivenUp(broker) && broker?.role !== 'away') {
         limits.countRunning(leader, receiver, isOverdue)
-        if (!isOverdue) receivers.add(receiver)
+        if (!isStalled) receivers.add(receiver)
       }
-      if (stop === undefined && !isOverdue) continue
+      if (stop === undefined && !isStalled) continue
       const cause =
         stop ??
         `has run for over ${overdueMs / 60_000} minutes; unless the partition is that large, check why broker ${receiver} does not catch up with broker ${leader}`
@@ -54,11 +64,13 @@ export class RunningMoves {
 }
 
 /** Why a copy certainly does not advance. */
-function stopOf(partition: Partition, receiver: number): string | undefined {
+function stopOf(partition: Partition, receiver: number, paused: number | undefined): string | undefined {
   if (partition.leader === -1) return 'waits for a leader; run quorate describe partitions for the remedy'
   const directory = replicaDirectory(partition, receiver)
   if (directory === OfflineDirectory.diskFull)
     return `waits for broker ${receiver}, whose disk is full; free space, or drain it`
+  if (paused !== undefined)
+    return `waits for broker ${paused}, whose disk has less than a tenth free; free space, or add a broker`
   if (directory !== OfflineDirectory.suspended) return undefined
   return `waits for broker ${receiver}, which has suspended the replica; resume the replica, or drain the broker`
 }

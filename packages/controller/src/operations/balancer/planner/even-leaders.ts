@@ -1,3 +1,4 @@
+import { isEven } from './holding.ts'
 import type { Host, Layout } from './layout.ts'
 import { bestOfSample } from './sample.ts'
 import type { Steps } from './steps.ts'
@@ -15,10 +16,10 @@ type Links = ReadonlyMap<Host, Map<Host, Link>>
  * Evens the preferred leaders by reordering replicas, which copies nothing. Two brokers may share no partition, so a leadership
  * travels along a chain of brokers, each of which gains one and loses one.
  */
-export function* evenLeaders(layout: Layout): Steps {
+export function* evenLeaders(layout: Layout, tolerance: number): Steps {
   const hosts = layout.targets()
   const counts = hosts.map(({ leaderships }) => leaderships.count)
-  if (layout.isPlanFull || Math.max(...counts) - Math.min(...counts) < 2) return
+  if (layout.isPlanFull || isEven(Math.max(...counts), Math.min(...counts), tolerance)) return
   const mean = counts.reduce((sum, count) => sum + count) / hosts.length
   const links: Links = new Map(hosts.map((host) => [host, new Map()]))
   for (let partition = 0; partition < layout.size; partition++) {
@@ -31,6 +32,18 @@ export function* evenLeaders(layout: Layout): Steps {
     const chain = yield* chainFrom(layout, links, source, mean)
     if (chain.length === 0) sources.delete(source)
     for (const [from, to] of chain) if (!layout.isPlanFull) yield* pass(layout, links, from, to)
+  }
+}
+
+/** Gives each partition that is copied anyway the preferred leader that has the fewest of its topic. */
+export function* spreadLeaders(layout: Layout): Steps {
+  for (const partition of layout.changed.keys()) {
+    if (layout.budget.spend(100)) yield
+    if (!layout.isMovable(partition) || !layout.isCopied(partition)) continue
+    const led = (host: Host): number => host.leaderships.countIn(layout.topicOf(partition))
+    const replicas = layout.replicasOf(partition)
+    const least = replicas.reduce((a, b) => (b.role === 'target' && led(b) < led(a) ? b : a))
+    if (led(replicas[0]!) - led(least) >= 2) layout.prefer(partition, least)
   }
 }
 

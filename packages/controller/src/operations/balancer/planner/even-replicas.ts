@@ -1,19 +1,20 @@
-import type { Host, Layout } from './layout.ts'
+import { gives, type Host, type Layout, receives } from './layout.ts'
+import { isEven } from './holding.ts'
 import { bestOfSample } from './sample.ts'
 import type { Steps } from './steps.ts'
 
 /**
- * Moves replicas from the fullest broker to the emptiest one that the racks allow, while those differ by two or more. Each move
- * lowers the sum of the squared counts, so this ends.
+ * Moves replicas from the fullest broker to the emptiest one that the racks allow, while those differ by two or more, and by
+ * more than the tolerance. Each move lowers the sum of the squared counts, so this ends.
  */
-export function* evenReplicas(layout: Layout): Steps {
+export function* evenReplicas(layout: Layout, tolerance: number): Steps {
   // A move can give a broker something to pass on, so only a round without any proves that none is left.
-  while (yield* round(layout));
+  while (yield* round(layout, tolerance));
 }
 
 /** @returns whether it has moved a replica */
-function* round(layout: Layout): Steps<boolean> {
-  const hosts = layout.targets()
+function* round(layout: Layout, tolerance: number): Steps<boolean> {
+  const hosts = layout.hosts.filter(gives)
   const refused = new Map(hosts.map((host) => [host, new Set<Host>()]))
   let hasMoved = false
   while (refused.size > 0 && !layout.isPlanFull) {
@@ -21,8 +22,8 @@ function* round(layout: Layout): Steps<boolean> {
     hosts.sort((a, b) => a.replicas.count - b.replicas.count)
     const source = hosts.findLast((host) => refused.has(host))!
     const tried = refused.get(source)!
-    const target = hosts.find((host) => !tried.has(host))!
-    if (source.replicas.count - target.replicas.count < 2) {
+    const target = hosts.find((host) => receives(host) && !tried.has(host))
+    if (target === undefined || isEven(source.replicas.count, target.replicas.count, tolerance)) {
       refused.delete(source)
       continue
     }

@@ -5,6 +5,11 @@ export interface TopicRange {
   end: number
 }
 
+/** Whether two brokers' counts are close enough. */
+export function isEven(higher: number, lower: number, tolerance: number): boolean {
+  return higher - lower <= Math.max(1, tolerance * higher)
+}
+
 /** The replicas of one broker, or its preferred leaderships, while a plan changes them. */
 export class Holding {
   count = 0

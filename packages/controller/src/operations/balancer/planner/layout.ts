@@ -8,16 +8,26 @@ export type MoveReason = 'lost' | 'drained' | 'full' | 'racks' | 'replicas' | 'l
 /** A plan changes at most this many partitions, so that it fits a response and a reassignment file. */
 const maxMoves = 10_000
 
+const unregistered = { rack: null, role: 'lost', isLeaving: true, isLow: false, hasDropped: false } as const
+
 /** A broker within a plan. */
-export interface Host {
+export interface Host extends Omit<BrokerRole, 'rack' | 'role'> {
   readonly index: number
-  readonly brokerId: number
   /** Brokers without a rack share one. */
   readonly rack: number
-  readonly isLeaving: boolean
   role: Role
   readonly replicas: Holding
   readonly leaderships: Holding
+}
+
+/** Whether a broker may get a replica for another reason than a replacement. */
+export function receives({ role, isLow, hasDropped }: Host): boolean {
+  return role === 'target' && !isLow && !hasDropped
+}
+
+/** Whether a broker may lose one for such a reason. That takes no room. */
+export function gives({ role }: Host): boolean {
+  return role === 'target' || role === 'full'
 }
 
 /** The assignments of all partitions, which the phases of a plan change. Typed arrays keep a million of them out of the heap. */
@@ -50,7 +60,7 @@ export class Layout {
   }
 
   host(brokerId: number): Host {
-    return this.#byId.get(brokerId) ?? this.#addHost({ brokerId, rack: null, role: 'lost', isLeaving: true })
+    return this.#byId.get(brokerId) ?? this.#addHost({ ...unregistered, brokerId })
   }
 
   targets(): Host[] {
@@ -104,6 +114,11 @@ export class Layout {
     return this.changed.get(partition)?.from.includes(host) === true
   }
 
+  /** Whether the plan gives it a replica that it did not have. It must be among `changed`. */
+  isCopied(partition: number): boolean {
+    return this.replicasOf(partition).some((host) => !this.had(partition, host))
+  }
+
   /** The replicas that stay in `rack` once that of `source` has left. */
   inRack(partition: number, rack: number, source: Host): number {
     let count = 0
@@ -145,7 +160,7 @@ export class Layout {
     return -1
   }
 
-  #addHost({ brokerId, rack, role, isLeaving }: BrokerRole): Host {
+  #addHost({ brokerId, rack, role, isLeaving, isLow, hasDropped }: BrokerRole): Host {
     if (!this.#racks.has(rack)) this.#racks.set(rack, this.#racks.size)
     const host: Host = {
       index: this.hosts.length,
@@ -153,6 +168,8 @@ export class Layout {
       rack: this.#racks.get(rack)!,
       role,
       isLeaving,
+      isLow,
+      hasDropped,
       replicas: new Holding(),
       leaderships: new Holding(),
     }

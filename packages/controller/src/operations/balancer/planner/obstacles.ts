@@ -17,6 +17,8 @@ export interface Obstacle {
   readonly brokerId: number
   readonly topicId: string
   readonly partitionId: number
+  /** A broker that could take the replica if it had room. */
+  readonly lowId: number | undefined
   count: number
 }
 
@@ -24,16 +26,22 @@ export interface Obstacle {
 export class Obstacles {
   readonly all: Obstacle[] = []
 
-  add(cause: Cause, layout: Layout, partition: number, { brokerId }: Host): void {
-    const known = this.all.find((obstacle) => obstacle.cause === cause)
+  add(cause: Cause, layout: Layout, partition: number, { brokerId }: Host, lowId?: number): void {
+    const known = this.all.find(
+      (obstacle) => obstacle.cause === cause && (obstacle.lowId === undefined) === (lowId === undefined),
+    )
     const { topicId, start } = layout.topicOf(partition)
     if (known === undefined)
-      this.all.push({ cause, brokerId, topicId, partitionId: partition - start, count: 1 })
+      this.all.push({ cause, brokerId, topicId, partitionId: partition - start, lowId, count: 1 })
     else known.count += 1
   }
 }
 
-export function explain({ cause, brokerId, partitionId, count }: Obstacle, topic: string): string {
+export function explain({ cause, brokerId, partitionId, lowId, count }: Obstacle, topic: string): string {
   const more = count > 1 ? `, like ${count - 1} more,` : ''
-  return `the replica of ${topic}-${partitionId} on broker ${brokerId}${more} cannot be replaced: the partition ${explanations[cause]}`
+  const why =
+    lowId === undefined
+      ? explanations[cause]
+      : `has no other broker with room; free space on the disk of broker ${lowId}, or add a broker`
+  return `the replica of ${topic}-${partitionId} on broker ${brokerId}${more} cannot be replaced: the partition ${why}`
 }

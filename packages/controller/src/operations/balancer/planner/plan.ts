@@ -1,4 +1,4 @@
-import { evenLeaders } from './even-leaders.ts'
+import { evenLeaders, spreadLeaders } from './even-leaders.ts'
 import { evenReplicas } from './even-replicas.ts'
 import type { PlanInput } from './input.ts'
 import type { MoveReason } from './layout.ts'
@@ -30,20 +30,21 @@ export interface Plan {
 export function* plan(input: PlanInput): Steps<Plan> {
   const surveyed = yield* survey(input)
   const { layout, obstacles } = surveyed
-  yield* replaceLeaving(surveyed)
+  yield* replaceLeaving(surveyed, input)
   const away = input.brokers.filter(({ role }) => role === 'away').map(({ brokerId }) => brokerId)
   if (away.length === 0) {
     // While racks are being introduced, the first broker with one would get a replica of every partition.
-    if (input.brokers.every(({ role, rack }) => role !== 'target' || rack !== null))
+    if (input.brokers.every(({ role, rack }) => (role !== 'target' && role !== 'full') || rack !== null))
       yield* spreadOverRacks(layout)
-    yield* evenReplicas(layout)
-    yield* evenLeaders(layout)
+    yield* evenReplicas(layout, input.tolerance)
+    yield* spreadLeaders(layout)
+    yield* evenLeaders(layout, input.tolerance)
   }
   const moves: Move[] = []
   for (const [partition, { from, reason }] of layout.changed) {
     if (layout.budget.spend(readUnits)) yield
     const hosts = layout.replicasOf(partition)
-    const isCopied = hosts.some((host) => !from.includes(host))
+    const isCopied = layout.isCopied(partition)
     if (!isCopied && hosts[0] === from[0]) continue
     const { topicId, start } = layout.topicOf(partition)
     moves.push({

@@ -29,7 +29,8 @@ export function* survey(input: PlanInput): Steps<Survey> {
     const hosts = targetOf(partition).map(hostOf)
     const cause = whyFixed(input, partition, hosts)
     const hasOffline = partition.directories.some(isOfflineDirectory)
-    const number = layout.add(partition.topicId, hosts, cause === undefined && !hasOffline)
+    const isHeld = hasOffline && (isReassigning(partition) || partition.directories.some(isFaulty))
+    const number = layout.add(partition.topicId, hosts, cause === undefined && !isHeld)
     if (hasOffline) markFull(layout, partition)
     if (cause !== undefined) {
       for (const host of hosts) if (host.isLeaving) obstacles.add(cause, layout, number, host)
@@ -42,6 +43,9 @@ export function* survey(input: PlanInput): Steps<Survey> {
 }
 
 const isLeaving = (host: Host): boolean => host.isLeaving
+/** A replica on a full disk is intact, so its partition can move. */
+const isFaulty = (directory: string): boolean =>
+  isOfflineDirectory(directory) && directory !== OfflineDirectory.diskFull
 const isBare = (host: Host): boolean => host.role === 'bare'
 
 function whyFixed(input: PlanInput, partition: Partition, hosts: readonly Host[]): Cause | undefined {
