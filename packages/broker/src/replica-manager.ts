@@ -19,7 +19,7 @@ import { keepUnknownLogs, keptLogs } from './failures/kept-logs.ts'
 import { LocalFailures } from './failures/local-failures.ts'
 import { reportWaitingPartitions } from './failures/waiting-partitions.ts'
 import type { ControllerChannel } from './controller-channel.ts'
-import { Throttle, throttledRate } from './replication/throttle.ts'
+import { effectiveRate, Throttle } from './replication/throttle.ts'
 import { memoryBudget } from './memory/memory-budget.ts'
 import { OrderedPool } from './memory/memory-pool.ts'
 import { RecordWork } from './memory/record-work.ts'
@@ -36,6 +36,7 @@ import type { Replicas, ReplicasHealth } from './replicas/replicas.ts'
 import { reviewReaders } from './replicas/review-readers.ts'
 import { Waits } from './replicas/waits.ts'
 import { WriteBuffer } from './replicas/write-buffer.ts'
+import { BalancerCopies } from './replication/balancer-copies.ts'
 import { Coordinators } from './replication/coordinator-link.ts'
 import { FetchSessions } from './replication/fetch-sessions.ts'
 import type { IsrProposer } from './isr/in-sync-sets.ts'
@@ -90,6 +91,7 @@ export class ReplicaManager {
   readonly #reviews: LeaderReviews
   readonly #waits: Waits
   readonly #watches: LeadershipWatches
+  readonly #copies: BalancerCopies
   readonly #fetchers: ReplicaFetchers
   readonly #coordinators: Coordinators
   readonly #maintenance: Maintenance
@@ -122,11 +124,18 @@ export class ReplicaManager {
       replicas: () => set,
     })
     const throttle = (side: 'leader' | 'follower'): Throttle =>
-      new Throttle(clock, () => throttledRate(set.image, brokerId, side))
+      new Throttle(clock, () => effectiveRate(set.image, brokerId, side))
+    const copies: BalancerCopies = new BalancerCopies({
+      ...options,
+      logger,
+      room: failures.disk.forCopies,
+      replicas: () => set.values(),
+    })
     const set = new ReplicaSet({
       brokerId,
       failures,
       restoredAt: () => options.store.restoredAt ?? 0,
+      onLoaded: () => copies.count(),
       storage,
       clock,
       logger,
@@ -151,6 +160,7 @@ export class ReplicaManager {
     this.#options = options
     this.failures = failures
     this.#set = set
+    this.#copies = copies
     this.#reviews = reviews
     this.#waits = new Waits(clock, options.maxWaitingRequests)
     this.#watches = new LeadershipWatches(isServing, fail)
@@ -162,6 +172,7 @@ export class ReplicaManager {
       ...options,
       logger,
       throttle: throttle('follower'),
+      copies,
       keep: (key, pieces) => failures.aside.keep(key, pieces),
       maxWaitMs: replicaFetchWaitMs,
       // A follower must be able to replace a dead connection before it leaves the ISR.
@@ -249,6 +260,8 @@ export class ReplicaManager {
     const loops = [
       ...this.#maintenance.run(),
       this.failures.disk.run(signal),
+      this.#copies.keepCounting(signal),
+      this.#copies.keepReporting(signal),
       this.#measureTransactions(),
       this.#measureStalls(),
       reportWaitingPartitions(this.#options, signal),

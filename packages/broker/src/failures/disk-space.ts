@@ -1,4 +1,5 @@
 import { type Clock, type Logger, sleep } from '@quorate/base'
+import { CopyRoom } from '../replication/copy-room.ts'
 import { isExhaustion } from '../storage/files/disk-errors.ts'
 import type { PartitionStorage, StorageSpace } from '../storage/partition-log.ts'
 
@@ -22,6 +23,7 @@ export class DiskSpace {
   failedWrites = 0
   /** The last measurement; `undefined` if the storage offers none. */
   space: StorageSpace | undefined
+  readonly forCopies: CopyRoom = new CopyRoom()
   readonly #options: DiskSpaceOptions
   /** Why it refuses writes, unless that is a lack of space. */
   #cause: string | undefined
@@ -45,11 +47,14 @@ export class DiskSpace {
   async run(signal: AbortSignal): Promise<never> {
     const { clock, logger, storage } = this.#options
     for (;;) {
+      const measured = this.forCopies.measuring()
       try {
         this.space = await storage.space?.()
+        measured(this.space)
         const wasRefused = this.isFull && clock.now() - this.#refusedMs < distrustMs
         this.#set(wasRefused || this.space?.isFull === true)
       } catch (err) {
+        measured(undefined)
         logger.warn({ err }, 'cannot measure the free space of the partition storage')
       }
       await sleep(clock, measureIntervalMs, signal)

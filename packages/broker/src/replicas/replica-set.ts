@@ -38,10 +38,12 @@ interface Failures {
 }
 
 /** What a {@link ReplicaSet} needs beside the context of its replicas. */
-export interface ReplicaSetContext extends Omit<ReplicaContext, 'configOf' | 'onReviewed'> {
+export interface ReplicaSetContext extends Omit<ReplicaContext, 'configOf' | 'image' | 'onReviewed'> {
   readonly failures: Failures
   /** The offset at which the metadata resumed after its last restore or recovery. */
   readonly restoredAt: () => number
+  /** The stored logs have been loaded, and no replica has a role yet. */
+  readonly onLoaded: () => Promise<void>
 }
 
 /** The replicas of a broker. As a publisher of the delta applier, it creates them, gives them their roles and deletes them. */
@@ -65,6 +67,7 @@ export class ReplicaSet implements DeltaPublisher {
   constructor(context: ReplicaSetContext) {
     this.#context = {
       ...context,
+      image: () => this.image,
       configOf: (topicName) => this.#configOf(topicName),
       onReviewed: (replica) => this.index.update(replica),
     }
@@ -215,6 +218,7 @@ export class ReplicaSet implements DeltaPublisher {
         { count: kept.length, logs: kept.slice(0, 10) },
         'keeping logs that the metadata does not know; see quorate kept-logs list, and adopt or remove them',
       )
+    await this.#context.onLoaded()
     // A failure stops the broker, and a replica that was not loaded must not take a role.
     turns.signal.throwIfAborted()
   }

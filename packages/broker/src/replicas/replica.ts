@@ -1,9 +1,11 @@
 import type { Clock, Logger } from '@quorate/base'
-import { OfflineDirectory } from '@quorate/controller'
+import { type ControllerImage, OfflineDirectory } from '@quorate/controller'
+import { hasTarget, moveKey, ownMoves } from '@quorate/controller/internal'
 import { directoryOf, type LocalPartition, partitionKey } from '../delta-applier/local-partitions.ts'
 import type { Repair } from '../partition/repair-plan.ts'
 import { type LeaderFacts, LeaderState } from '../partition/leader-state.ts'
 import type { TopicConfig } from '../partition/topic-config.ts'
+import { throttledRate } from '../replication/throttle.ts'
 import { Serial } from '../serial.ts'
 import { type LogContext, ReplicaLog } from './replica-log.ts'
 
@@ -13,6 +15,8 @@ export interface ReplicaContext
   readonly brokerId: number
   readonly clock: Clock
   readonly logger: Logger
+  /** The metadata that was published last. */
+  readonly image: () => ControllerImage
   readonly configOf: (topicName: string) => TopicConfig
   /** The replica gave up its role or took one, or its metadata changed. */
   readonly onRoleChange: (replica: Replica) => void
@@ -89,13 +93,23 @@ export class Replica {
     return this.log.lastEpoch > this.partition.leaderEpoch
   }
 
-  /** Whether the topic throttles this replica as a leader or follower, when the follower is `followerId`. The ISR is exempt, and so is any other follower for which producers wait. */
+  /** Whether the balancer is copying the partition to this broker. An operator who gives it another target has taken the move over. */
+  get isBalancerCopy(): boolean {
+    const move = this.isAssigned ? this.#moveTo(this.#context.brokerId) : undefined
+    return move !== undefined && hasTarget(this.partition, move.replicas)
+  }
+
+  /** Whether the topic or the balancer throttles this replica as a leader or follower, when the follower is `followerId`. The ISR is exempt, and so is any other follower for which producers wait. */
   isThrottled(side: 'leader' | 'follower', followerId: number): boolean {
     const { isr, partitionId } = this.partition
     if (isr.includes(followerId)) return false
     const replicas = this.config.throttled[side]
-    const isListed = replicas.has('*') || replicas.has(`${partitionId}:${this.#context.brokerId}`)
-    return isListed && !this.awaits(followerId)
+    const { brokerId, image } = this.#context
+    const isListed = replicas.has('*') || replicas.has(`${partitionId}:${brokerId}`)
+    const hasRate =
+      (isListed && throttledRate(image(), brokerId, side) < Infinity) ||
+      this.#moveTo(followerId)?.bytesPerSecond !== undefined
+    return hasRate && !this.awaits(followerId)
   }
 
   /** Whether it leads, and its high watermark waits for a follower. */
@@ -208,6 +222,13 @@ export class Replica {
   /** Lets its ISR change, if it has one, pass those of idle partitions. */
   expediteProposal(): void {
     if (this.leader?.proposal !== undefined) this.#context.onUrgentProposal(this)
+  }
+
+  /** The balancer's row of this partition, while a new replica on that broker is outside the ISR. */
+  #moveTo(brokerId: number): ReturnType<typeof ownMoves.get> {
+    const { addingReplicas, isr } = this.partition
+    if (!addingReplicas.includes(brokerId) || isr.includes(brokerId)) return undefined
+    return ownMoves.get(this.#context.image(), moveKey(this.partition))
   }
 
   #facts({ minInsyncReplicas } = this.config): LeaderFacts {

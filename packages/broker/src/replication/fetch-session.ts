@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, type Logger, nextOffset } from '@quorate/base'
+import { type Cancel, type Clock, type Logger } from '@quorate/base'
 import { partitionKey } from '../delta-applier/local-partitions.ts'
 import { divergence, type EpochEnding } from '../partition/divergence.ts'
 import type { LeaderState } from '../partition/leader-state.ts'
@@ -176,7 +176,7 @@ export class FetchSession {
   }
 
   #isThrottled(replica: Replica): boolean {
-    return replica.isThrottled('leader', this.#brokerId) && this.#context.throttle.isActive
+    return replica.isThrottled('leader', this.#brokerId)
   }
 
   #throttle(subscription: Subscription): void {
@@ -278,9 +278,9 @@ export class FetchSession {
       const records = batches.map(({ payload }) => payload)
       // Retention may have passed the position during the read.
       const kind = fetchOffset < log.startOffset ? AnswerKind.retry : AnswerKind.records
-      // A follower that stays below the response's high watermark waits for its own throttle, which producers must not do.
-      const endOffset = batches.length > 0 ? nextOffset(batches.at(-1)!) : highWatermark
-      if (endOffset < highWatermark && replica.awaits(this.#brokerId)) common.highWatermark = endOffset
+      // A follower below the response's high watermark may wait for its own throttle or for room, which producers must not do.
+      if (batches.length > 0 && fetchOffset < highWatermark && replica.awaits(this.#brokerId))
+        common.highWatermark = fetchOffset
       return { answer: Object.assign(common, { kind, records }), bytes }
     } catch (err) {
       if (replica.leader !== undefined && fetchOffset >= log.startOffset)

@@ -4,6 +4,7 @@ import { partitionKey } from '../delta-applier/local-partitions.ts'
 import { errorMessage } from '../errors.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { type AnswerContext, applyAnswer, positionOf } from './apply-answer.ts'
+import type { BalancerCopies } from './balancer-copies.ts'
 import { FetchProgress, type Stalls } from './fetch-progress.ts'
 import { JoinedAnswers } from './joined-answers.ts'
 import type { PeerClient } from './peer-clients.ts'
@@ -26,6 +27,7 @@ export interface FetcherContext extends AnswerContext {
   /** The connection to a leader at its current address. @throws if the leader has no end point for replication */
   readonly clientOf: (leaderId: number) => PeerClient
   readonly throttle: Throttle
+  readonly copies: BalancerCopies
   readonly maxWaitMs: number
   /** How long a request waits for its response on a healthy link, beyond `maxWaitMs`. */
   readonly transferTimeoutMs: number
@@ -45,8 +47,9 @@ interface Session {
 
 /** A response then occupies a slow link for about a second, which the metadata quorum on the same link can tolerate. */
 const longestPaceMs = 4_000
-/** Each fetch of an oversized batch makes the leader read it. */
-const oversizedPauseMs = 10_000
+/** Each fetch of an oversized batch, or of one for which there is no room, makes the leader read it. */
+const longPauseMs = 10_000
+const noRoom = "the balancer's copies wait, because less than a tenth of this broker's disk space is free"
 
 /**
  * Replicates all partitions that this broker follows from one leader. One request is held by the leader at all times; a second
@@ -60,8 +63,8 @@ export class ReplicaFetcher {
   readonly #unsent = new Set<Replica>()
   /** Replicas that are applying an answer. */
   readonly #applying = new Set<Replica>()
-  /** Replicas that pause after an answer that could not be applied, each with the earliest time for its next fetch. */
-  readonly #paused = new Map<Replica, number>()
+  /** Replicas that pause after an answer that could not be applied, each with the test for its next fetch. */
+  readonly #paused = new Map<Replica, () => boolean>()
   /** Replicas that are below the high watermark of their last answer, or have had none. The leader may be waiting for any other. */
   readonly #lagging = new Set<Replica>()
   readonly #pace: TransferPace
@@ -131,7 +134,7 @@ export class ReplicaFetcher {
   }
 
   #isThrottled(replica: Replica): boolean {
-    return replica.isThrottled('follower', this.#context.brokerId) && this.#context.throttle.isActive
+    return replica.isThrottled('follower', this.#context.brokerId)
   }
 
   /** Lets a replica send its position: at once, or in its turn if it is throttled and lags. */
@@ -222,28 +225,34 @@ export class ReplicaFetcher {
   }
 
   async #apply(answer: Answer): Promise<void> {
-    const { clock, retryBackoff, throttle } = this.#context
+    const { clock, copies, retryBackoff, throttle } = this.#context
     const replica = this.#replicas.get(partitionKey(answer.topicId, answer.partitionId))
     if (replica?.following?.leaderEpoch !== answer.leaderEpoch) return
     if (replica.log.nextOffset !== answer.fetchOffset || this.#applying.has(replica)) return
     if (this.#isThrottled(replica)) throttle.record(answer.records.length)
     this.#applying.add(replica)
-    const isApplied = await applyAnswer(replica, answer, this.#context)
+    const apply = (admitted: Answer): Promise<boolean> => applyAnswer(replica, admitted, this.#context)
+    const outcome = await (replica.isBalancerCopy ? copies.admit(replica, answer, apply) : apply(answer))
+    const isApplied = outcome === true
     this.#applying.delete(replica)
     if (this.#isClosed) return
     const isFetched = this.#replicas.get(replica.key) === replica
-    if (isFetched) this.#track(replica, answer, isApplied)
+    if (isFetched) this.#track(replica, answer, outcome)
     if (isFetched && isApplied) this.#enqueue(replica)
-    else if (isFetched)
-      this.#paused.set(
-        replica,
-        answer.kind === AnswerKind.oversized ? clock.now() + oversizedPauseMs : -Infinity,
-      )
+    else if (isFetched) this.#pause(replica, answer, outcome === 'paused')
     if (!isApplied) this.#cancelPause ??= clock.setTimer(retryBackoff.maxMs, () => this.#resume())
     this.#pump()
   }
 
-  #track(replica: Replica, answer: Answer, isApplied: boolean): void {
+  #pause(replica: Replica, { kind }: Answer, lacksRoom: boolean): void {
+    const { clock, copies } = this.#context
+    const untilMs = lacksRoom || kind === AnswerKind.oversized ? clock.now() + longPauseMs : -Infinity
+    this.#paused.set(replica, () => clock.now() >= untilMs || (lacksRoom && !copies.isPaused(replica)))
+  }
+
+  #track(replica: Replica, answer: Answer, isApplied: boolean | 'paused'): void {
+    if (isApplied === 'paused')
+      return this.#progress.troubled(replica, noRoom, true, this.#context.clock.now())
     const { kind, fetchOffset, highWatermark } = answer
     if (isApplied && replica.log.endOffset >= highWatermark) this.#lagging.delete(replica)
     else if (isApplied) this.#lagging.add(replica)
@@ -261,8 +270,8 @@ export class ReplicaFetcher {
   #resume(): void {
     this.#cancelPause = undefined
     const { clock, retryBackoff } = this.#context
-    for (const [replica, untilMs] of this.#paused) {
-      if (untilMs > clock.now()) continue
+    for (const [replica, isDue] of this.#paused) {
+      if (!isDue()) continue
       this.#paused.delete(replica)
       this.#enqueue(replica)
     }

@@ -1,5 +1,6 @@
 import type { Cancel, Clock } from '@quorate/base'
 import { ConfigResource, type ControllerImage } from '@quorate/controller'
+import { ownMoves } from '@quorate/controller/internal'
 
 /** A replica that waits for its turn. */
 export interface Throttled {
@@ -27,10 +28,6 @@ export class Throttle {
   constructor(clock: Clock, bytesPerSecond: () => number) {
     this.#clock = clock
     this.#bytesPerSecond = bytesPerSecond
-  }
-
-  get isActive(): boolean {
-    return this.#bytesPerSecond() < Infinity
   }
 
   /** What one replica may transfer in its turn, apart from a single larger batch. */
@@ -80,6 +77,17 @@ export class Throttle {
     if (this.#waiting.size > 0) this.#schedule()
     for (const { resume } of due.values()) resume()
   }
+}
+
+/** The rate of a broker's throttled replicas: the one that an operator has set, or else that of the balancer's moves. */
+export function effectiveRate(
+  image: Pick<ControllerImage, 'configs'>,
+  brokerId: number,
+  side: 'leader' | 'follower',
+): number {
+  const rate = throttledRate(image, brokerId, side)
+  if (rate < Infinity) return rate
+  return ownMoves.find(image, (move) => move.bytesPerSecond !== undefined)?.bytesPerSecond ?? Infinity
 }
 
 /** A broker's `leader.replication.throttled.rate` or that for followers, in bytes per second; `Infinity` if it has none. */

@@ -40,7 +40,8 @@ export class Admission {
   async space(): Promise<StorageSpace> {
     const space = await this.#measure()
     const { inodes: _, ...bytes } = space
-    return { ...bytes, isFull: this.#room(space) < Math.max(1, this.#refusedBytes) }
+    const roomBytes = Math.max(0, this.#room(space))
+    return { ...bytes, roomBytes, isFull: roomBytes < Math.max(1, this.#refusedBytes) }
   }
 
   /** Whether `bytes` fit beyond the reserve. */

@@ -60,6 +60,8 @@ export interface StorageSpace {
   /** The size of the disk, if it is known. */
   readonly totalBytes?: number
   readonly freeBytes: number
+  /** What appends may take of `freeBytes`, if the storage keeps a reserve. @default freeBytes */
+  readonly roomBytes?: number
   /** Whether appends are refused. */
   readonly isFull: boolean
 }

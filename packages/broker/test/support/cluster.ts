@@ -1,6 +1,6 @@
 import { type Clock, closers, silentLogger } from '@quorate/base'
 import { type ManualClock, manualClock, type SeededRandom, seededRandom } from '@quorate/base/testing'
-import { type Controller, defineController } from '@quorate/controller'
+import { type Controller, type ControllerSettings, defineController } from '@quorate/controller'
 import { createMemoryStorage, type MemoryStorage, openMemoryLog } from '@quorate/log/memory'
 import { openRaft } from '@quorate/raft'
 import type { Image, Store } from '@quorate/store'
@@ -35,6 +35,7 @@ export interface ClusterOptions {
   readonly brokers: number
   readonly sessionTimeoutMs?: number
   readonly seed?: number
+  readonly settings?: ControllerSettings
 }
 
 /** How a broker is started. */
@@ -70,12 +71,12 @@ export class TestCluster {
   readonly #stalls = new Map<number, Promise<void>>()
   readonly #orderings = new Map<number, RaftOrdering>()
 
-  constructor({ controllers = 3, sessionTimeoutMs = 9_000, seed = 7 }: ClusterOptions) {
+  constructor({ controllers = 3, sessionTimeoutMs = 9_000, seed = 7, settings }: ClusterOptions) {
     this.random = seededRandom(seed)
     this.network = memoryNetwork({ clock: this.clock, random: this.random, latencyMs: 1 })
     const ids = Array.from({ length: controllers }, (_, index) => index + 1)
     this.#peers = Object.fromEntries(ids.map((id) => [id, `controller-${id}:9093`]))
-    this.#definition = defineController({ sessionTimeoutMs })
+    this.#definition = defineController({ sessionTimeoutMs, ...settings })
     this.#sessionTimeoutMs = sessionTimeoutMs
   }
 

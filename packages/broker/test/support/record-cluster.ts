@@ -1,5 +1,5 @@
 import { silentLogger } from '@quorate/base'
-import { ConfigOperation, ConfigResource } from '@quorate/controller'
+import { ConfigOperation, ConfigResource, type ControllerSettings } from '@quorate/controller'
 import { encodeBatch, type NewBatchHeader, readRecords } from '@quorate/kafka-protocol'
 import { rpcClient, type RpcServer, serveRpc } from '@quorate/transport'
 import type { MemoryNetwork } from '@quorate/transport-memory'
@@ -67,8 +67,13 @@ export class RecordCluster extends TestCluster {
   #tuning: Tuning = {}
 
   /** A cluster without brokers and topics. */
-  static async begin(t: Test, tuning: Tuning = {}, sessionTimeoutMs = 9_000): Promise<RecordCluster> {
-    const cluster = new RecordCluster({ controllers: 1, brokers: 0, sessionTimeoutMs })
+  static async begin(
+    t: Test,
+    tuning: Tuning = {},
+    sessionTimeoutMs = 9_000,
+    settings: ControllerSettings = {},
+  ): Promise<RecordCluster> {
+    const cluster = new RecordCluster({ controllers: 1, brokers: 0, sessionTimeoutMs, settings })
     t.teardown(() => cluster.close())
     cluster.#tuning = { replicaLagTimeMaxMs: 3_000, ...tuning }
     await cluster.start(1)

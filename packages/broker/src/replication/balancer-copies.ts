@@ -1,0 +1,149 @@
+import { type Clock, errorCode, type Logger, raceSignal, sleep } from '@quorate/base'
+import { rooms, takesCopyReports } from '@quorate/controller/internal'
+import { splitBatches } from '@quorate/kafka-protocol'
+import type { ControllerChannel } from '../controller-channel.ts'
+import type { Replica } from '../replicas/replica.ts'
+import { visitAll } from '../serial.ts'
+import type { CopyRoom } from './copy-room.ts'
+import { type Answer, AnswerKind } from './replica-fetch-api.ts'
+
+/** What {@link BalancerCopies} works with. */
+export interface BalancerCopiesOptions {
+  readonly brokerId: number
+  readonly brokerEpoch: () => number | undefined
+  readonly store: Pick<ControllerChannel, 'execute' | 'image'>
+  readonly room: CopyRoom
+  readonly replicas: () => Iterable<Replica>
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+const intervalMs = 1_000
+/** The size of the logs is summed so seldom that it reads this many in an interval. */
+const logsInInterval = 2_000
+/** The limit of a report. */
+const maxReported = 1_000
+
+/** Keeps the balancer's copies to this broker from filling its disk, and tells the controller how they are doing. */
+export class BalancerCopies {
+  readonly #options: BalancerCopiesOptions
+  /** The high watermark of each copy's last answer. */
+  readonly #copies = new Map<Replica, number>()
+  #intervalsToCount = 0
+  /** The controller may have a report that names copies, also from an earlier process. */
+  #hasReportedCopies = true
+
+  constructor(options: BalancerCopiesOptions) {
+    this.#options = options
+  }
+
+  /**
+   * Passes as much of an answer to `apply` as there is room for. A leader that waits for this follower answers with a high
+   * watermark at its position, so producers never wait for a paused copy.
+   *
+   * @returns `paused` if there is room for nothing, and otherwise the result of `apply`
+   */
+  async admit(
+    replica: Replica,
+    answer: Answer,
+    apply: (admitted: Answer) => Promise<boolean>,
+  ): Promise<boolean | 'paused'> {
+    const { room } = this.#options
+    const mayPause = answer.fetchOffset < answer.highWatermark && this.#mayPause(replica)
+    const spareBytes = mayPause ? room.room?.spareBytes : undefined
+    const records = firstBatches(answer.records, spareBytes ?? Infinity)
+    if (answer.kind === AnswerKind.records) this.#copies.set(replica, answer.highWatermark)
+    room.admitted(records.length)
+    const isApplied = await apply({ ...answer, records }).finally(() => room.written(records.length))
+    return isApplied && records.length === 0 && answer.records.length > 0 ? 'paused' : isApplied
+  }
+
+  /** Whether a replica must wait for room. */
+  isPaused(replica: Replica): boolean {
+    const lacksRoom = (this.#options.room.room?.spareBytes ?? Infinity) <= 0
+    return lacksRoom && this.#lagOf(replica) > 0 && this.#mayPause(replica)
+  }
+
+  /** Sums the sizes of the logs. */
+  async count(): Promise<void> {
+    let bytes = 0
+    let logs = 0
+    await visitAll(this.#options.replicas(), ({ log }) => {
+      bytes += log.stored?.sizeBytes ?? 0
+      logs += 1
+    })
+    this.#options.room.counted(bytes)
+    this.#intervalsToCount = logs / logsInInterval
+  }
+
+  /** Counts until the signal aborts, and then rejects with its reason. */
+  async keepCounting(signal: AbortSignal): Promise<never> {
+    for (;;) {
+      await sleep(this.#options.clock, intervalMs, signal)
+      for (const replica of this.#copies.keys()) if (!replica.isBalancerCopy) this.#copies.delete(replica)
+      if (--this.#intervalsToCount <= 0) await this.count()
+    }
+  }
+
+  /** Reports until the signal aborts, and then rejects with its reason. */
+  async keepReporting(signal: AbortSignal): Promise<never> {
+    const { clock, logger } = this.#options
+    for (;;) {
+      await sleep(clock, intervalMs, signal)
+      await raceSignal(this.#report(), signal).catch((err: unknown) => {
+        signal.throwIfAborted()
+        const code = errorCode(err)
+        // The life cycle reports an absent controller and a lost registration, and a controller of 0.11 lacks the command.
+        const level = code === 'STORE_NOT_AUTHORIZED' ? 'warn' : 'debug'
+        logger[level]({ code, err }, "cannot report the balancer's copies to the controller, retrying")
+      })
+    }
+  }
+
+  async #report(): Promise<void> {
+    const { brokerId, store } = this.#options
+    const brokerEpoch = this.#options.brokerEpoch()
+    if (brokerEpoch === undefined || !takesCopyReports(store.image)) return
+    const { room = null } = this.#options.room
+    const copies = [...this.#copies.keys()].slice(0, maxReported).map((replica) => ({
+      topicId: replica.partition.topicId,
+      partitionId: replica.partition.partitionId,
+      lag: this.#lagOf(replica),
+      bytes: Math.ceil(replica.log.stored?.sizeBytes ?? 0),
+      isPaused: this.isPaused(replica),
+    }))
+    const known = rooms.get(store.image, brokerId)
+    const spareBytes = room?.spareBytes ?? Infinity
+    const isKnown =
+      known === undefined
+        ? spareBytes > 0
+        : spareBytes <= known.neededBytes && known.isLow === spareBytes <= 0
+    if (isKnown && copies.length === 0 && !this.#hasReportedCopies) return
+    this.#hasReportedCopies = true
+    await store.execute.reportBalancerCopies?.({ brokerId, brokerEpoch, room, copies })
+    this.#hasReportedCopies = copies.length > 0
+  }
+
+  #lagOf(replica: Replica): number {
+    return Math.max(0, (this.#copies.get(replica) ?? 0) - replica.log.endOffset)
+  }
+
+  /** Below the minimum, the partition refuses writes until a copy has caught up. This is the leader's rule. */
+  #mayPause(replica: Replica): boolean {
+    const { isr, replicas } = replica.partition
+    return replica.isBalancerCopy && isr.length >= Math.min(replica.config.minInsyncReplicas, replicas.length)
+  }
+}
+
+/** The batches that begin within `bytes`. The last one uses the room up, so the broker reports that it has none. */
+function firstBatches(records: Uint8Array, bytes: number): Uint8Array {
+  if (records.length <= bytes) return records
+  let end = 0
+  try {
+    for (const batch of splitBatches(records)) if (end < bytes) end += batch.length
+  } catch {
+    // Applying them reports the invalid answer.
+    return records
+  }
+  return records.subarray(0, end)
+}

@@ -1,0 +1,125 @@
+import { ConfigOperation, ConfigResource, type ControllerSettings } from '@quorate/controller'
+import { rooms } from '@quorate/controller/internal'
+import t, { type Test } from 'tap'
+import { memoryPartitionStorage, type PartitionStorage } from '../../src/index.ts'
+import { ok, RecordCluster } from '../support/record-cluster.ts'
+
+const record = 'x'.repeat(10_000)
+
+/** The topic has 300 KB on the brokers 11 and 12. Broker 13 has this storage. */
+async function filled(t: Test, storage: PartitionStorage, balancer: ControllerSettings['balancer'] = true) {
+  const cluster = await RecordCluster.begin(t, { replicaLagTimeMaxMs: 30_000 }, 9_000, { balancer })
+  cluster.storages.set(13, storage)
+  for (const id of [11, 12, 13]) await cluster.startBroker(id)
+  const assignments = [{ partitionIndex: 0, brokerIds: [11, 12] }]
+  await cluster.clock.settle(cluster.execute.createTopics({ topics: [{ name: 't', assignments }] }))
+  await cluster.clock.advance(100)
+  for (let count = 0; count < 30; count++) ok(await cluster.append([record]))
+  return cluster
+}
+
+async function drain(cluster: RecordCluster, ms: number, drained = true): Promise<void> {
+  await cluster.clock.settle(cluster.execute.alterBrokerDrain({ brokerId: 12, drained }))
+  await cluster.clock.advance(ms)
+}
+
+/** A storage whose disk has this much room at first, beside what other programs and the reserve take. */
+function sharedDisk(disk: { roomBytes: number }): PartitionStorage {
+  const storage = memoryPartitionStorage({ maxBytes: 1e9 })
+  const space: PartitionStorage['space'] = async () => {
+    const roomBytes = disk.roomBytes - (1e9 - (await storage.space!()).freeBytes)
+    return { totalBytes: 1e9, freeBytes: roomBytes + 64e6, roomBytes, isFull: false }
+  }
+  return { ...storage, space }
+}
+
+const copied = (cluster: RecordCluster): number => cluster.status(13)?.sizeBytes ?? 0
+
+t.test('a copy pauses with a tenth free, holds up no producer, and resumes when there is room', async (t) => {
+  const disk = { roomBytes: 200_000 }
+  const cluster = await filled(t, sharedDisk(disk))
+  await drain(cluster, 25_000)
+  t.ok(copied(cluster) >= 180_000 && copied(cluster) < 191_000, `${copied(cluster)} bytes, from one response`)
+  t.match(cluster.replicas(13).health(), { isDiskFull: false, stalledReplicas: 1, stallReason: /a tenth/ })
+  t.match(await cluster.clock.settle(cluster.execute.describeBalancer()), {
+    state: 'stalled',
+    message: 'broker 13, whose disk has less than a tenth free',
+  })
+  ok(await cluster.append(['a'], { timeoutMs: 100 }))
+  disk.roomBytes = 400_000
+  await cluster.clock.advance(4_000)
+  t.same([cluster.partition.replicas, rooms.keys(cluster.image)], [[11, 13], []])
+})
+
+t.test('a paused copy is cancelled when the replica that it replaces may stay', async (t) => {
+  const cluster = await filled(t, memoryPartitionStorage({ maxBytes: 200_000 }))
+  await drain(cluster, 3_000)
+  await drain(cluster, 3_000, false)
+  t.same(
+    [cluster.partition.replicas, cluster.partition.isr, await cluster.logsOf(13)],
+    [[11, 12], [11, 12], []],
+  )
+  t.match(rooms.get(cluster.image, 13), { isLow: false }, 'the broker is not tried again')
+})
+
+t.test('a paused copy resumes when the partition falls below its minimum', async (t) => {
+  const cluster = await filled(t, memoryPartitionStorage({ maxBytes: 315_000 }))
+  await cluster.configure({ 'min.insync.replicas': 2 })
+  await drain(cluster, 3_000)
+  t.same(cluster.partition.isr, [11, 12])
+  await cluster.stop(12)
+  await cluster.clock.advance(3_000)
+  ok(await cluster.append(['a']))
+})
+
+t.test('a copy that producers await is not paused', async (t) => {
+  const disk = { roomBytes: 1e9 }
+  const cluster = await filled(t, sharedDisk(disk), { throttleBytesPerSecond: 100_000 })
+  await drain(cluster, 1_000)
+  // Writes just below the throttle keep the copy within a few batches of the leader, which then waits for it.
+  while (cluster.partition.addingReplicas.length > 0) {
+    const isClose = cluster.status(11)!.sizeBytes - copied(cluster) < 40_000
+    if (isClose) break
+    ok(await cluster.append([record], { timeoutMs: 500 }))
+    await cluster.clock.advance(200)
+  }
+  disk.roomBytes = copied(cluster)
+  for (let count = 0; count < 30; count++) {
+    ok(await cluster.append([record], { timeoutMs: 500 }))
+    await cluster.clock.advance(100)
+  }
+})
+
+t.test("an operator's move, and a storage that reports no space, are not paused", async (t) => {
+  const { space: _, ...unmeasured } = memoryPartitionStorage({ maxBytes: 315_000 })
+  const first = await filled(t, unmeasured)
+  await drain(first, 2_000)
+  t.same(first.partition.replicas, [11, 13])
+  const second = await filled(t, memoryPartitionStorage({ maxBytes: 315_000 }))
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [11, 13] }] }]
+  await second.clock.settle(second.execute.alterPartitionReassignments({ topics }))
+  await second.clock.advance(2_000)
+  t.same(second.partition.replicas, [11, 13])
+})
+
+t.test(
+  "the throttle outlasts a replacement of the topic's configs, and an operator's rate wins",
+  async (t) => {
+    const cluster = await filled(t, memoryPartitionStorage(), { throttleBytesPerSecond: 10_000 })
+    await drain(cluster, 1_000)
+    const configs = [{ name: 'retention.ms', value: '-1' }]
+    const resources = [{ resourceType: ConfigResource.topic, resourceName: 't', configs }]
+    await cluster.clock.settle(cluster.execute.legacyAlterConfigs({ resources }))
+    await cluster.clock.advance(9_000)
+    t.ok(copied(cluster) > 50_000 && copied(cluster) < 125_000, `${copied(cluster)} bytes in 10 s`)
+    const rates = ['leader', 'follower'].map((side) => ({
+      name: `${side}.replication.throttled.rate`,
+      configOperation: ConfigOperation.set,
+      value: '1000000',
+    }))
+    const all = { resourceType: ConfigResource.broker, resourceName: '', configs: rates }
+    await cluster.clock.settle(cluster.execute.incrementalAlterConfigs({ resources: [all] }))
+    await cluster.clock.advance(2_000)
+    t.same(cluster.partition.replicas, [11, 13])
+  },
+)
