@@ -75,6 +75,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot fetch {{ $value }} replicas from their leaders. Run quorate describe for the cause.'
+      - alert: QuorateNodeProblem
+        expr: quorate_store_problems{job="quorate"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} reports a problem, such as a stalled balancer. Its log gives the cause and the remedy.'
       - alert: QuorateKeptLogs
         expr: quorate_broker_kept_logs{job="quorate"} > 0
         for: 10m
