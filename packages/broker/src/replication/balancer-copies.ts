@@ -50,8 +50,7 @@ export class BalancerCopies {
   ): Promise<boolean | 'paused'> {
     const { room } = this.#options
     const mayPause = answer.fetchOffset < answer.highWatermark && this.#mayPause(replica)
-    const spareBytes = mayPause ? room.room?.spareBytes : undefined
-    const records = firstBatches(answer.records, spareBytes ?? Infinity)
+    const records = firstBatches(answer.records, mayPause ? this.#spareFor(replica) : Infinity)
     if (answer.kind === AnswerKind.records) this.#copies.set(replica, answer.highWatermark)
     room.admitted(records.length)
     const isApplied = await apply({ ...answer, records }).finally(() => room.written(records.length))
@@ -60,8 +59,7 @@ export class BalancerCopies {
 
   /** Whether a replica must wait for room. */
   isPaused(replica: Replica): boolean {
-    const lacksRoom = (this.#options.room.room?.spareBytes ?? Infinity) <= 0
-    return lacksRoom && this.#lagOf(replica) > 0 && this.#mayPause(replica)
+    return this.#spareFor(replica) <= 0 && this.#lagOf(replica) > 0 && this.#mayPause(replica)
   }
 
   /** Sums the sizes of the logs. */
@@ -122,6 +120,20 @@ export class BalancerCopies {
     this.#hasReportedCopies = true
     await store.execute.reportBalancerCopies?.({ brokerId, brokerEpoch, room, copies })
     this.#hasReportedCopies = copies.length > 0
+  }
+
+  /** A copy that will not fit waits for the earlier ones that will. Otherwise several would share the last room, and none would end. */
+  #spareFor(replica: Replica): number {
+    const spareBytes = this.#options.room.room?.spareBytes ?? Infinity
+    let reservedBytes = 0
+    for (const other of this.#copies.keys()) {
+      const { stored, startOffset, endOffset } = other.log
+      const restBytes = (this.#lagOf(other) * (stored?.sizeBytes ?? 0)) / Math.max(1, endOffset - startOffset)
+      const fits = reservedBytes + restBytes <= spareBytes
+      if (other === replica) return fits || reservedBytes === 0 ? spareBytes - reservedBytes : 0
+      if (fits) reservedBytes += restBytes
+    }
+    return spareBytes - reservedBytes
   }
 
   #lagOf(replica: Replica): number {

@@ -2,7 +2,10 @@ import { ConfigOperation, ConfigResource, type ControllerSettings } from '@quora
 import { rooms } from '@quorate/controller/internal'
 import t, { type Test } from 'tap'
 import { memoryPartitionStorage, type PartitionStorage } from '../../src/index.ts'
-import { ok, RecordCluster } from '../support/record-cluster.ts'
+import { BalancerCopies } from '../../src/replication/balancer-copies.ts'
+import { CopyRoom } from '../../src/replication/copy-room.ts'
+import { AnswerKind } from '../../src/replication/replica-fetch-api.ts'
+import { batchOf, ok, RecordCluster } from '../support/record-cluster.ts'
 
 const record = 'x'.repeat(10_000)
 
@@ -59,7 +62,18 @@ t.test('a paused copy is cancelled when the replica that it replaces may stay', 
     [cluster.partition.replicas, cluster.partition.isr, await cluster.logsOf(13)],
     [[11, 12], [11, 12], []],
   )
-  t.match(rooms.get(cluster.image, 13), { isLow: false }, 'the broker is not tried again')
+  t.same(rooms.keys(cluster.image), [], 'the broker is a target again')
+})
+
+t.test('of two copies that do not both fit, one ends', async (t) => {
+  const storage = memoryPartitionStorage({ maxBytes: 450_000 })
+  const cluster = await filled(t, storage, { throttleBytesPerSecond: 200_000 })
+  const topics = [{ name: 't', count: 2, assignments: [{ brokerIds: [11, 12] }] }]
+  await cluster.clock.settle(cluster.execute.createPartitions({ topics }))
+  await cluster.clock.advance(100)
+  for (let count = 0; count < 30; count++) ok(await cluster.append([record], { partitionId: 1 }))
+  await drain(cluster, 6_000)
+  t.equal([...cluster.image.partitions].filter(({ isr }) => isr.includes(13)).length, 1)
 })
 
 t.test('a paused copy resumes when the partition falls below its minimum', async (t) => {
@@ -72,23 +86,20 @@ t.test('a paused copy resumes when the partition falls below its minimum', async
   ok(await cluster.append(['a']))
 })
 
-t.test('a copy that producers await is not paused', async (t) => {
-  const disk = { roomBytes: 1e9 }
-  const cluster = await filled(t, sharedDisk(disk), { throttleBytesPerSecond: 100_000 })
-  await drain(cluster, 1_000)
-  // Writes just below the throttle keep the copy within a few batches of the leader, which then waits for it.
-  while (cluster.partition.addingReplicas.length > 0) {
-    const isClose = cluster.status(11)!.sizeBytes - copied(cluster) < 40_000
-    if (isClose) break
-    ok(await cluster.append([record], { timeoutMs: 500 }))
-    await cluster.clock.advance(200)
-  }
-  disk.roomBytes = copied(cluster)
-  for (let count = 0; count < 30; count++) {
-    ok(await cluster.append([record], { timeoutMs: 500 }))
-    await cluster.clock.advance(100)
-  }
-})
+t.test(
+  'an answer is applied without room if its high watermark shows that producers await the copy',
+  async (t) => {
+    const room = new CopyRoom()
+    room.measuring()({ freeBytes: 0, isFull: false })
+    const copies = new BalancerCopies({ room } as never)
+    const partition = { isr: [11], replicas: [11, 13] }
+    const replica = { isBalancerCopy: true, partition, config: { minInsyncReplicas: 1 } } as never
+    const answer = { kind: AnswerKind.records, fetchOffset: 5, records: batchOf(['a']) }
+    const outcomeAt = (highWatermark: number) =>
+      copies.admit(replica, { ...answer, highWatermark } as never, async () => true)
+    t.same([await outcomeAt(5), await outcomeAt(6)], [true, 'paused'])
+  },
+)
 
 t.test("an operator's move, and a storage that reports no space, are not paused", async (t) => {
   const { space: _, ...unmeasured } = memoryPartitionStorage({ maxBytes: 315_000 })

@@ -28,6 +28,9 @@ async function answeredHighWatermark(isAwaited: boolean): Promise<unknown> {
   return answers.map((answer) => 'highWatermark' in answer && answer.highWatermark)
 }
 
-t.test("an awaited follower reaches the answer's high watermark, so it skips its own throttle", async (t) => {
-  t.same([await answeredHighWatermark(true), await answeredHighWatermark(false)], [[10], [20]])
-})
+t.test(
+  "an awaited follower is at the answer's high watermark, so it waits for neither throttle nor room",
+  async (t) => {
+    t.same([await answeredHighWatermark(true), await answeredHighWatermark(false)], [[0], [20]])
+  },
+)
