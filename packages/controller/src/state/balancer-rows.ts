@@ -62,6 +62,8 @@ export interface OwnMove {
   readonly throttled?:
     | { readonly leader: readonly number[]; readonly follower: readonly number[] }
     | undefined
+  /** Whether it was started for a lost or drained broker. */
+  readonly isRepair?: true | undefined
   /** The throttle of its copy, which brokers read from this row. */
   readonly bytesPerSecond?: number | undefined
 }

@@ -4,6 +4,7 @@ import { type SeededRandom, seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { planMoves } from '../../src/index.ts'
 import { BalancedCluster, range, replaceAfterMs, spread } from './cluster.ts'
+import { DiskCluster } from './disks.ts'
 
 const seeds = range(Number(process.env['BALANCER_SEEDS'] ?? 25))
 
@@ -95,6 +96,98 @@ function runHistory(seed: number): void {
     assert.ok(spread(ids.map((id) => cluster.preferredOn(id))) <= 1, 'leaders are even')
 }
 
+/** Disks of unequal sizes, on machines that fail, return, or are replaced under new ids and never unregistered. */
+function runOnDisks(seed: number): void {
+  const random = seededRandom(seed)
+  const racks = random.pick([[null], ['a', 'b', 'c']])
+  const tolerance = random.pick([0, 0.2])
+  const cluster = new DiskCluster([], {
+    balancer: { replaceAfterMs, maxCopiesPerBroker: random.pick([1, 2, 5]), tolerance },
+  })
+  const sizes = range(7).map(() => random.pick([0, 5, 10, 10, 40]))
+  cluster.sizeOf = ({ partitionId }) => sizes[partitionId % sizes.length]!
+  cluster.bytesPerTick = () => random.pick([0, 3, 20])
+  const machines = range(3 + random.upTo(4))
+  for (const id of machines) cluster.add(id, { rack: racks[id % racks.length] })
+  const configs = [{ name: 'min.insync.replicas', value: random.pick(['1', '2']) }]
+  const topics = ['a', 'b'].map((name) => ({
+    name,
+    numPartitions: 2 + random.upTo(10),
+    replicationFactor: 3,
+    configs,
+  }))
+  cluster.run('createTopics', { topics })
+  const typical = Math.max(50, ...machines.map((id) => cluster.usedOn(id)))
+  const drawDisk = (id: number): unknown =>
+    cluster.capacities.set(id, Math.ceil(typical * random.pick([0.3, 1.05, 1.25, 1.4, 3])))
+  for (const id of machines) drawDisk(id)
+  let lastId = machines.length
+  const add = (rack: string | null): void => {
+    cluster.add(++lastId, { rack })
+    machines.push(lastId)
+    drawDisk(lastId)
+  }
+  const isSpare = (id: number): boolean =>
+    cluster.image.partitions.rows
+      .on(id)
+      .partitions.every(({ isr }) => isr.some((other) => other !== id && cluster.running.has(other)))
+  const replace = (id: number): void => {
+    cluster.stop(id)
+    machines.splice(machines.indexOf(id), 1)
+    add(cluster.image.brokers.get(id)!.rack)
+  }
+  const events: ((id: number) => unknown)[] = [
+    () => add(random.pick(racks)),
+    (id) => isSpare(id) && replace(id),
+    (id) => isSpare(id) && cluster.stop(id),
+    (id) => cluster.start(id),
+    (id) => cluster.drain(id, random.chance(0.5)),
+    drawDisk,
+    () => cluster.failOver(),
+    () => cluster.tick(replaceAfterMs),
+  ]
+  const rest = (): void => {
+    for (let turn = 0; turn < 3; turn++) {
+      cluster.tick(replaceAfterMs)
+      cluster.settle()
+    }
+  }
+  for (let left = 15; left > 0; left--) {
+    random.pick(events)(random.pick(machines))
+    if (random.chance(0.3)) cluster.settle()
+    else for (let ticks = random.upTo(6); ticks > 0; ticks--) cluster.tick()
+  }
+  cluster.bytesPerTick = () => 7
+  for (const id of machines) cluster.start(id)
+  cluster.drops.clear()
+  rest()
+  // One may have begun before the last event.
+  assert.ok(
+    Math.max(0, ...cluster.drops.values()) <= 3,
+    `copies are dropped again and again: ${[...cluster.drops.values()].join()}`,
+  )
+  const { changes } = cluster
+  cluster.failOver()
+  rest()
+  assert.equal(cluster.changes, changes, 'it stays at rest after a failover')
+  if (cluster.moving.length > 0) assert.match(cluster.status.message ?? '', /disk|silent/)
+
+  for (const id of machines) {
+    cluster.capacities.set(id, 1_000_000)
+    cluster.drain(id, false)
+  }
+  // Several replacements at once are an outage, until the operator says otherwise.
+  rest()
+  if (cluster.status.message?.includes('silent') === true)
+    for (const id of range(lastId))
+      if (!machines.includes(id) && cluster.replicasOn(id) > 0) cluster.remove(id)
+  rest()
+  assert.deepEqual([cluster.status.state, cluster.status.message, cluster.moving], ['idle', null, []])
+  for (const { isr } of cluster.image.partitions) assert.equal(isr.length, 3, 'every partition is whole')
+  const lost = range(lastId).filter((id) => !machines.includes(id))
+  if (tolerance === 0) assert.deepEqual(planMoves(cluster.image, { lost }), { moves: [], warnings: [] })
+}
+
 function countCopies(seed: number): void {
   const random = seededRandom(seed)
   const { cluster, addBroker } = drawCluster(random, [null])
@@ -132,6 +225,10 @@ t.setTimeout(60_000 + 1_000 * seeds.length)
 
 t.test('every history comes to rest, whole and even, and a second plan is empty', async (t) => {
   t.strictSame(failuresOf(runHistory), [])
+})
+
+t.test('every history on limited disks comes to rest, and ends whole once there is room', async (t) => {
+  t.strictSame(failuresOf(runOnDisks), [])
 })
 
 t.test('adding or draining a broker takes at most 1.2 times the least copies, plus two', async (t) => {

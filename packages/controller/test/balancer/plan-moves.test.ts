@@ -55,6 +55,13 @@ t.test('a fenced, drained or full broker is no target', async (t) => {
   t.match(warnings, [/only replacements while broker 3 is fenced/])
 })
 
+t.test('a cluster without any target has an empty plan', async (t) => {
+  const cluster = new BalancedCluster([1])
+  cluster.topic('a', 1, 1)
+  cluster.drain(1)
+  t.match(planMoves(cluster.image), { moves: { length: 0 }, warnings: [/no other broker/] })
+})
+
 t.test('partitions are spread over racks once every broker has one', async (t) => {
   const cluster = new BalancedCluster([])
   for (const [index, rack] of ['a', 'a', 'b', null].entries()) cluster.add(index + 1, { rack })

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { OfflineDirectory, planMoves } from '../../src/index.ts'
 import { overdueMs } from '../../src/operations/balancer/driver/options.ts'
+import { rooms } from '../../src/state/balancer-rows.ts'
 import { BalancedCluster, range, replaceAfterMs, spread } from './cluster.ts'
 import { DiskCluster } from './disks.ts'
 
@@ -45,6 +46,7 @@ t.test(
       range(6).map(() => [12, 4]),
     )
     t.match([cluster.status, cluster.moving.length], [{ state: 'idle' }, 0])
+    t.strictSame(rooms.keys(cluster.image), [], 'every broker is a target again')
   },
 )
 

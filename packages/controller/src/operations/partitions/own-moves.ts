@@ -14,14 +14,14 @@ export function startMove(
   tx: Cluster,
   before: Partition,
   replicas: readonly number[],
-  bytesPerSecond: number | undefined,
+  { bytesPerSecond, isRepair }: Pick<OwnMove, 'bytesPerSecond' | 'isRepair'> = {},
 ): void {
   const { topicId, partitionId } = before
   const earlier = ownMoves.get(tx, moveKey(before))
   if (earlier !== undefined) unthrottle(tx, earlier)
   changePartition(tx, before, towards(replicas, before), rulesByTopic(tx)(topicId))
   const elects = earlier?.elects === true || replicas[0] !== before.replicas[0]
-  const move = { topicId, partitionId, replicas, elects }
+  const move = { topicId, partitionId, replicas, elects, isRepair: isRepair ?? earlier?.isRepair }
   const after = endMove(tx, move)
   if (after !== undefined)
     keepMove(tx, move, after, needsConfigs(tx), bytesPerSecond ?? earlier?.bytesPerSecond)
@@ -45,8 +45,7 @@ export function keepMove(
   const isListed = withConfigs && partition.replicas.some((id) => comparisonLevel(tx.brokers.get(id)) > 0)
   if (!isListed) unthrottle(tx, move)
   const throttled = isListed ? throttle(tx, partition, move, bytesPerSecond) : undefined
-  const { topicId, partitionId, replicas, elects } = move
-  ownMoves.set(tx, moveKey(move), { topicId, partitionId, replicas, elects, throttled, bytesPerSecond })
+  ownMoves.set(tx, moveKey(move), { ...move, bytesPerSecond, throttled })
 }
 
 /** Cleans up after a move if its reassignment has ended. @returns the partition if it has not */

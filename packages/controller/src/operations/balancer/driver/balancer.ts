@@ -25,6 +25,7 @@ import { hasTarget } from '../../../state/reassigning.ts'
 import { endMove, keepMove } from '../../partitions/own-moves.ts'
 import { needsConfigs, removeRates } from '../../partitions/own-throttles.ts'
 import { reportsOf } from '../copy-reports.ts'
+import { isEven } from '../planner/holding.ts'
 import { type BrokerRole, type PlanInput, planInput } from '../planner/input.ts'
 import { explain } from '../planner/obstacles.ts'
 import { type Move, type Plan, plan } from '../planner/plan.ts'
@@ -215,7 +216,14 @@ export class Balancer {
     if (away !== undefined) return `waiting for broker ${away.brokerId}, which is fenced or stopping`
     const [busy] = this.#busy.ids
     if (busy !== undefined) return `waiting for the replicas of broker ${busy} to catch up`
-    const low = roles.find(({ isLow, hasDropped, isLeaving }) => (isLow || hasDropped) && !isLeaving)
+    const { held } = this.#watch
+    const most = Math.max(0, ...held.values())
+    const low = roles.find(
+      ({ brokerId, isLow, hasDropped, isLeaving }) =>
+        (isLow || hasDropped) &&
+        !isLeaving &&
+        !isEven(most, held.get(brokerId) ?? 0, this.#options.tolerance),
+    )
     if (low !== undefined) return `broker ${low.brokerId} is not filled, because its disk lacks room`
     if (this.#options.throttleBytesPerSecond === undefined || roles.length === 0) return null
     const isObeyed = Array.from(this.#tx.brokers).some((broker) => comparisonLevel(broker) > 0)

@@ -57,7 +57,7 @@ export class Dispatch {
     if (partition === undefined) return 'obsolete'
     if (isReassigning(partition) || !this.#isAllowed(tx, partition, preferred)) return 'waits'
     add(this.#elections, preferred, 1)
-    startMove(tx, partition, move.replicas, undefined)
+    startMove(tx, partition, move.replicas)
     return 'started'
   }
 
@@ -81,7 +81,8 @@ export class Dispatch {
     const isFull = this.#brokers.get(source)?.role === 'full' && partition.addingReplicas.includes(source)
     if (source === paused || isFull) noteDropped(tx, source)
     const next = added.length === 1 ? replicas : from.with(from.indexOf(source), receiver)
-    startMove(tx, partition, next, this.#options.throttleBytesPerSecond)
+    const isRepair = this.#brokers.get(source)?.isLeaving === false ? undefined : true
+    startMove(tx, partition, next, { bytesPerSecond: this.#options.throttleBytesPerSecond, isRepair })
     if (added.length > 1) this.waiting.push({ ...move, from: next })
     this.#isCopying = true
     return 'started'

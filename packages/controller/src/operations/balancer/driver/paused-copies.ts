@@ -1,4 +1,4 @@
-import { moveKey, rooms } from '../../../state/balancer-rows.ts'
+import { moveKey, ownMoves, rooms } from '../../../state/balancer-rows.ts'
 import { completeReplicas } from '../../../state/comparison.ts'
 import { isBelowMinimum } from '../../../state/minimum-isr.ts'
 import type { Partition } from '../../../state/partition.ts'
@@ -30,8 +30,9 @@ export function cancelIfNeedless(tx: Reported, partition: Partition, roles: read
     roles.some(({ brokerId, role, isLeaving }) => brokerId === id && role !== 'away' && !isLeaving)
   const kept = partition.removingReplicas.find((id) => partition.isr.includes(id) && mayStay(id))
   if (kept === undefined) return false
-  noteDropped(tx, paused)
+  // The next plan would start any other move again.
+  if (ownMoves.get(tx, moveKey(partition))?.isRepair !== true) noteDropped(tx, paused)
   const target = targetOf(partition)
-  startMove(tx, partition, target.with(target.indexOf(paused), kept), undefined)
+  startMove(tx, partition, target.with(target.indexOf(paused), kept))
   return true
 }

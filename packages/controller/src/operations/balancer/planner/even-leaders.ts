@@ -19,7 +19,8 @@ type Links = ReadonlyMap<Host, Map<Host, Link>>
 export function* evenLeaders(layout: Layout, tolerance: number): Steps {
   const hosts = layout.targets()
   const counts = hosts.map(({ leaderships }) => leaderships.count)
-  if (layout.isPlanFull || isEven(Math.max(...counts), Math.min(...counts), tolerance)) return
+  if (layout.isPlanFull || hosts.length === 0 || isEven(Math.max(...counts), Math.min(...counts), tolerance))
+    return
   const mean = counts.reduce((sum, count) => sum + count) / hosts.length
   const links: Links = new Map(hosts.map((host) => [host, new Map()]))
   for (let partition = 0; partition < layout.size; partition++) {
