@@ -106,10 +106,10 @@ export class Replica {
     const replicas = this.config.throttled[side]
     const { brokerId, image } = this.#context
     const isListed = replicas.has('*') || replicas.has(`${partitionId}:${brokerId}`)
-    const hasRate =
-      (isListed && throttledRate(image(), brokerId, side) < Infinity) ||
-      this.#moveTo(followerId)?.bytesPerSecond !== undefined
-    return hasRate && !this.awaits(followerId)
+    const balancerRate = this.#moveTo(followerId)?.bytesPerSecond
+    if (!isListed && balancerRate === undefined) return false
+    const rate = throttledRate(image(), brokerId, side) ?? balancerRate ?? Infinity
+    return rate < Infinity && !this.awaits(followerId)
   }
 
   /** Whether it leads, and its high watermark waits for a follower. */

@@ -85,19 +85,22 @@ export function effectiveRate(
   brokerId: number,
   side: 'leader' | 'follower',
 ): number {
-  const rate = throttledRate(image, brokerId, side)
-  if (rate < Infinity) return rate
-  return ownMoves.find(image, (move) => move.bytesPerSecond !== undefined)?.bytesPerSecond ?? Infinity
+  return (
+    throttledRate(image, brokerId, side) ??
+    ownMoves.find(image, (move) => move.bytesPerSecond !== undefined)?.bytesPerSecond ??
+    Infinity
+  )
 }
 
-/** A broker's `leader.replication.throttled.rate` or that for followers, in bytes per second; `Infinity` if it has none. */
+/** A broker's `leader.replication.throttled.rate` or that for followers, in bytes per second; `Infinity` for no limit, and `undefined` if it is not set. */
 export function throttledRate(
   { configs }: Pick<ControllerImage, 'configs'>,
   brokerId: number,
   side: 'leader' | 'follower',
-): number {
+): number | undefined {
   const of = (resource: string): string | undefined =>
     configs.get([ConfigResource.broker, resource, `${side}.replication.throttled.rate`])?.value
-  const text = (of(String(brokerId)) ?? of('') ?? '').trim()
+  const text = (of(String(brokerId)) ?? of(''))?.trim()
+  if (text === undefined) return undefined
   return /^[+-]?\d+$/.test(text) && Number(text) >= 0 ? Math.max(1, Number(text)) : Infinity
 }

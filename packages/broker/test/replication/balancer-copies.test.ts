@@ -93,7 +93,12 @@ t.test(
     room.measuring()({ freeBytes: 0, isFull: false })
     const copies = new BalancerCopies({ room } as never)
     const partition = { isr: [11], replicas: [11, 13] }
-    const replica = { isBalancerCopy: true, partition, config: { minInsyncReplicas: 1 } } as never
+    const replica = {
+      isBalancerCopy: true,
+      partition,
+      config: { minInsyncReplicas: 1 },
+      log: { startOffset: 0, endOffset: 5 },
+    } as never
     const answer = { kind: AnswerKind.records, fetchOffset: 5, records: batchOf(['a']) }
     const outcomeAt = (highWatermark: number) =>
       copies.admit(replica, { ...answer, highWatermark } as never, async () => true)
@@ -126,7 +131,7 @@ t.test(
     const rates = ['leader', 'follower'].map((side) => ({
       name: `${side}.replication.throttled.rate`,
       configOperation: ConfigOperation.set,
-      value: '1000000',
+      value: '-1',
     }))
     const all = { resourceType: ConfigResource.broker, resourceName: '', configs: rates }
     await cluster.clock.settle(cluster.execute.incrementalAlterConfigs({ resources: [all] }))

@@ -6,7 +6,7 @@ import { throttledRate } from '../../src/replication/throttle.ts'
 
 t.test('a broker applies every valid rate, and reads no config that is hidden', async (t) => {
   const names = new Set<string>()
-  const rateOf = (value: string, side: 'follower' | 'leader'): number => {
+  const rateOf = (value: string, side: 'follower' | 'leader'): number | undefined => {
     const get = ([, , name]: [number, string, string]) => names.add(name) && { value }
     return throttledRate({ configs: { get } } as never, 1, side)
   }
