@@ -135,7 +135,7 @@ export type Rule =
   | 'a fetch session agrees with its client'
   | 'records keep their order'
   | 'the balancer keeps the replication factor'
-  | 'the balancer removes its throttles'
+  | 'the balancer sets no configs'
   | 'only committed transactions are read'
   | 'no committed transaction is lost'
   | 'a transaction is never torn'

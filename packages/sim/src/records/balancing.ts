@@ -99,20 +99,12 @@ export class Balancing {
   }
 }
 
-/** The operator throttles with `*`, so every other entry is the balancer's. */
+/** The operator throttles with `*`, and every broker reads the balancer's throttle from its rows. */
 function checkThrottles(image: ControllerImage): void {
-  const moving = new Set(
-    ownMoves
-      .values(image)
-      .map(({ topicId, partitionId }) => `${image.topics.get(topicId)?.name}-${partitionId}`),
-  )
-  for (const { resourceName, name, value } of image.configs.prefix([ConfigResource.topic])) {
-    if (!name.endsWith('.throttled.replicas') || value === '*') continue
-    for (const entry of value.split(','))
-      check(
-        moving.has(`${resourceName}-${entry.split(':')[0]}`),
-        'the balancer removes its throttles',
-        () => `${name} of ${resourceName} still has ${entry}`,
-      )
-  }
+  for (const { resourceName, name, value } of image.configs.prefix([ConfigResource.topic]))
+    check(
+      !name.endsWith('.throttled.replicas') || value === '*',
+      'the balancer sets no configs',
+      () => `${name} of ${resourceName} is ${value}`,
+    )
 }

@@ -144,9 +144,9 @@ export const recordBugs: readonly PlantedBug[] = [
     package: 'controller',
   },
   {
-    ...bug('the balancer forgets its throttles', {
+    ...bug('the balancer keeps the row of a finished move', {
       file: 'operations/partitions/own-moves.ts',
-      find: 'unthrottle(tx, move)',
+      find: 'ownMoves.delete(tx, moveKey(move))',
       replace: '',
     }),
     package: 'controller',
