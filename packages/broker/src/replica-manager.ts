@@ -19,7 +19,7 @@ import { keepUnknownLogs, keptLogs } from './failures/kept-logs.ts'
 import { LocalFailures } from './failures/local-failures.ts'
 import { reportWaitingPartitions } from './failures/waiting-partitions.ts'
 import type { ControllerChannel } from './controller-channel.ts'
-import { effectiveRate, Throttle } from './replication/throttle.ts'
+import { effectiveRate, Throttle, throttledRate } from './replication/throttle.ts'
 import { memoryBudget } from './memory/memory-budget.ts'
 import { OrderedPool } from './memory/memory-pool.ts'
 import { RecordWork } from './memory/record-work.ts'
@@ -131,10 +131,11 @@ export class ReplicaManager {
       room: failures.disk.forCopies,
       replicas: () => set.values(),
     })
-    const set = new ReplicaSet({
+    const set: ReplicaSet = new ReplicaSet({
       brokerId,
       failures,
       restoredAt: () => options.store.restoredAt ?? 0,
+      throttledRate: (side) => throttledRate(set.image, brokerId, side),
       onLoaded: () => copies.count(),
       storage,
       clock,

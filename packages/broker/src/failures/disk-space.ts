@@ -1,7 +1,7 @@
 import { type Clock, type Logger, sleep } from '@quorate/base'
-import { CopyRoom } from '../replication/copy-room.ts'
 import { isExhaustion } from '../storage/files/disk-errors.ts'
 import type { PartitionStorage, StorageSpace } from '../storage/partition-log.ts'
+import { CopyRoom } from './copy-room.ts'
 
 /** What {@link DiskSpace} works with. */
 export interface DiskSpaceOptions {

@@ -5,7 +5,6 @@ import { directoryOf, type LocalPartition, partitionKey } from '../delta-applier
 import type { Repair } from '../partition/repair-plan.ts'
 import { type LeaderFacts, LeaderState } from '../partition/leader-state.ts'
 import type { TopicConfig } from '../partition/topic-config.ts'
-import { throttledRate } from '../replication/throttle.ts'
 import { Serial } from '../serial.ts'
 import { type LogContext, ReplicaLog } from './replica-log.ts'
 
@@ -17,6 +16,8 @@ export interface ReplicaContext
   readonly logger: Logger
   /** The metadata that was published last. */
   readonly image: () => ControllerImage
+  /** The rate that an operator has set for this broker's throttled replicas, if any. */
+  readonly throttledRate: (side: 'leader' | 'follower') => number | undefined
   readonly configOf: (topicName: string) => TopicConfig
   /** The replica gave up its role or took one, or its metadata changed. */
   readonly onRoleChange: (replica: Replica) => void
@@ -104,11 +105,11 @@ export class Replica {
     const { isr, partitionId } = this.partition
     if (isr.includes(followerId)) return false
     const replicas = this.config.throttled[side]
-    const { brokerId, image } = this.#context
+    const { brokerId, throttledRate } = this.#context
     const isListed = replicas.has('*') || replicas.has(`${partitionId}:${brokerId}`)
     const balancerRate = this.#moveTo(followerId)?.bytesPerSecond
     if (!isListed && balancerRate === undefined) return false
-    const rate = throttledRate(image(), brokerId, side) ?? balancerRate ?? Infinity
+    const rate = throttledRate(side) ?? balancerRate ?? Infinity
     return rate < Infinity && !this.awaits(followerId)
   }
 

@@ -2,9 +2,9 @@ import { type Clock, errorCode, type Logger, raceSignal, sleep } from '@quorate/
 import { rooms, takesCopyReports } from '@quorate/controller/internal'
 import { splitBatches } from '@quorate/kafka-protocol'
 import type { ControllerChannel } from '../controller-channel.ts'
+import type { CopyRoom } from '../failures/copy-room.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { visitAll } from '../serial.ts'
-import type { CopyRoom } from './copy-room.ts'
 import { type Answer, AnswerKind } from './replica-fetch-api.ts'
 
 /** What {@link BalancerCopies} works with. */

@@ -3,7 +3,7 @@ import { rooms } from '@quorate/controller/internal'
 import t, { type Test } from 'tap'
 import { memoryPartitionStorage, type PartitionStorage } from '../../src/index.ts'
 import { BalancerCopies } from '../../src/replication/balancer-copies.ts'
-import { CopyRoom } from '../../src/replication/copy-room.ts'
+import { CopyRoom } from '../../src/failures/copy-room.ts'
 import { AnswerKind } from '../../src/replication/replica-fetch-api.ts'
 import { batchOf, ok, RecordCluster } from '../support/record-cluster.ts'
 
@@ -107,7 +107,8 @@ t.test(
 )
 
 t.test("an operator's move, and a storage that reports no space, are not paused", async (t) => {
-  const { space: _, ...unmeasured } = memoryPartitionStorage({ maxBytes: 315_000 })
+  const unmeasured = memoryPartitionStorage({ maxBytes: 315_000 })
+  delete unmeasured.space
   const first = await filled(t, unmeasured)
   await drain(first, 2_000)
   t.same(first.partition.replicas, [11, 13])

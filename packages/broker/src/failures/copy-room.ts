@@ -4,7 +4,7 @@ import type { StorageSpace } from '../storage/partition-log.ts'
 const keptShare = 0.1
 
 /** How much of a broker's disk the balancer's copies may take. */
-export interface Room {
+interface Room {
   /** The broker's own data plus the free space. Other programs' files on the same disk do not count. */
   readonly usableBytes: number
   /** What copies may still take of that. At 0 or below, they pause. */
