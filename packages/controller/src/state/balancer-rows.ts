@@ -109,7 +109,7 @@ export const ownRates: BalancerRows<OwnRate> = new BalancerRows('rate')
 /** By broker id. @internal */
 export const rooms: BalancerRows<Room> = new BalancerRows('room')
 /** The ids and racks of the brokers that have been evened to within one. Only a balancer with a tolerance writes it. */
-export const evened: BalancerRows<string> = new BalancerRows('evened')
+export const evened: BalancerRows<readonly string[]> = new BalancerRows('evened')
 export const replacements: BalancerRows<readonly Replacement[]> = new BalancerRows('replacements')
 export const lastStatus: BalancerRows<BalancerStatus & { readonly term: number; readonly version?: number }> =
   new BalancerRows('status')

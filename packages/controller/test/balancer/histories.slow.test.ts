@@ -161,7 +161,7 @@ function runOnDisks(seed: number): void {
   for (const id of machines) cluster.start(id)
   cluster.drops.clear()
   rest()
-  // One may have begun before the last event.
+  // A broker that has completed or given away other replicas meanwhile may be tried again.
   assert.ok(
     Math.max(0, ...cluster.drops.values()) <= 3,
     `copies are dropped again and again: ${[...cluster.drops.values()].join()}`,

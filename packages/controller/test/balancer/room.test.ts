@@ -1,5 +1,5 @@
 import t from 'tap'
-import { OfflineDirectory, planMoves } from '../../src/index.ts'
+import { ConfigResource, OfflineDirectory, planMoves } from '../../src/index.ts'
 import { overdueMs } from '../../src/operations/balancer/driver/options.ts'
 import { rooms } from '../../src/state/balancer-rows.ts'
 import { BalancedCluster, range, replaceAfterMs, spread } from './cluster.ts'
@@ -122,6 +122,19 @@ t.test('a broker without room gets the copies that the minimum ISR needs, and no
   t.equal(cluster.copies, 0)
   lose(cluster, 3)
   t.match([cluster.copies, cluster.partition('a').isr.length, cluster.status.state], [1, 2, 'stalled'])
+})
+
+t.test('a repair that lacks room begins when the minimum ISR is raised', async (t) => {
+  const cluster = withDisks([100, 100, 11])
+  cluster.create('ballast', [[3]])
+  cluster.create('a', [[1, 2]])
+  lose(cluster, 2)
+  t.equal(cluster.copies, 0)
+  const resources = [{ resourceType: ConfigResource.topic, resourceName: 'a', configs: minimumOfTwo }]
+  cluster.run('legacyAlterConfigs', { resources })
+  cluster.tick(5_000)
+  cluster.settle()
+  t.strictSame(cluster.partition('a').isr, [1, 3])
 })
 
 t.test('paused copies do not hold up one that the minimum ISR needs', async (t) => {

@@ -36,7 +36,7 @@ t.test('a controller logs the beginning and the end of each replacement once', a
   const logger = { ...silentLogger, info: (_: object, line: string) => void lines.push(line) }
   let check = balancerHealth()
   const newLines = (): string[] => {
-    check({ image: cluster.image as never, nowMs: 0, isLeader: true, term: cluster.term, logger })
+    check({ image: cluster.image, nowMs: 0, isLeader: true, term: cluster.term, logger })
     return lines.splice(0)
   }
   t.strictSame(newLines(), [])

@@ -51,6 +51,20 @@ t.test("an operator's move stays, and a larger difference is reduced to the tole
   t.ok(spread(counts) > 1 && spread(counts) <= 0.2 * Math.max(...counts), counts.join())
 })
 
+t.test('a failover does not take a broker that was replaced long ago for a change', async (t) => {
+  const cluster = tolerant()
+  cluster.stop(6)
+  cluster.tick(replaceAfterMs)
+  cluster.settle()
+  cluster.create('skewed', [[1], [1], [1], [1]])
+  cluster.changes = 0
+  cluster.failOver()
+  cluster.settle()
+  cluster.tick(replaceAfterMs)
+  cluster.settle()
+  t.equal(cluster.changes, 0)
+})
+
 t.test('a change of the brokers is evened exactly, also through a failover', async (t) => {
   const cluster = tolerant()
   cluster.add(7)

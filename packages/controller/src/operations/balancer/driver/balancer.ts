@@ -44,6 +44,8 @@ import { RunningMoves } from './running-moves.ts'
 const writeUnits = 5_000
 /** The wait after a plan, unless a broker changes. It keeps the planning for a stream of new topics near 1% of a core. */
 const restMsPerPartition = 0.1
+/** The shortest wait between two plans for a replacement that lacks room. */
+const leastRoomRestMs = 5_000
 
 type Paused = PlanInput['paused']
 
@@ -170,9 +172,10 @@ export class Balancer {
   *#planIfDue(roles: readonly BrokerRole[], paused: Paused, isMoving: boolean): Steps<boolean> {
     if (!this.#isPlanDue(roles, paused, isMoving)) return false
     const premises = this.#premises(roles, paused)
-    this.#watch.hasChanged = this.#watch.hasShrunk = false
-    const members = this.#options.tolerance > 0 ? membersOf(roles) : undefined
-    if (evened.get(this.#tx) !== members) evened.delete(this.#tx)
+    this.#watch.hasChanged = false
+    const before = evened.get(this.#tx)
+    const members = this.#options.tolerance > 0 ? membersOf(roles, before) : undefined
+    if (JSON.stringify(before) !== JSON.stringify(members)) evened.delete(this.#tx)
     const tolerance = evened.get(this.#tx) === undefined ? 0 : this.#options.tolerance
     const planned = yield* plan({ ...planInput(() => this.#tx, roles), paused, tolerance })
     const isDone = planned.moves.length + planned.away.length + this.#busy.ids.length === 0 && !isMoving
@@ -190,11 +193,13 @@ export class Balancer {
     if (this.#premises(isAtRest ? roles.map(asPresent) : roles, paused) !== premises) return true
     // Only an empty plan proves that the work is done: the leader may have refused a step's writes.
     if (last.moves.length > 0 && this.#queue.length === 0 && !isMoving) return true
-    // A blocked replacement may have become possible.
-    const restMs = (this.#tx.partitions.size * restMsPerPartition) / (last.obstacles.length > 0 ? 10 : 1)
+    const restMs = this.#tx.partitions.size * restMsPerPartition
+    // A partition may have fallen below its minimum ISR, and can then use a broker without room.
     const awaitsRoom = last.obstacles.some(({ lowId }) => lowId !== undefined)
-    const hasChanged = this.#watch.hasChanged || (awaitsRoom && this.#watch.hasShrunk)
-    return hasChanged && !this.#hasStarted && this.#up - atMs >= restMs
+    if (awaitsRoom && this.#up - atMs >= Math.max(restMs, leastRoomRestMs)) return true
+    // A blocked replacement may have become possible.
+    const waitMs = restMs / (last.obstacles.length > 0 ? 10 : 1)
+    return this.#watch.hasChanged && !this.#hasStarted && this.#up - atMs >= waitMs
   }
 
   /** What a plan depends on, beside the partitions. */
@@ -239,10 +244,16 @@ function forgetAbsent(tx: Listening): void {
   for (const id of reportsOf(tx).keys()) if (isSilent(id)) reportsOf(tx).delete(id)
 }
 
-/** The brokers that share the replicas. A restart or a full disk does not change them. */
-function membersOf(roles: readonly BrokerRole[]): string {
-  const members = roles.filter(({ role, isLeaving }) => role !== 'bare' && !isLeaving)
-  return members.map(({ brokerId, rack }) => `${brokerId}:${rack ?? ''}`).join()
+/**
+ * The brokers that share the replicas. A fenced one counts as it did before, because it may be restarting, or be a lost one that a
+ * new controller does not know as lost yet.
+ */
+function membersOf(roles: readonly BrokerRole[], before: readonly string[] = []): string[] {
+  const known = new Set(before)
+  return roles.flatMap(({ brokerId, rack, role, isLeaving }) => {
+    const member = `${brokerId}:${rack ?? ''}`
+    return (role === 'away' ? known.has(member) : role !== 'bare' && !isLeaving) ? [member] : []
+  })
 }
 
 function asPresent(broker: BrokerRole): BrokerRole {

@@ -8,8 +8,6 @@ import { Budget, readUnits, type Steps } from '../planner/steps.ts'
 export class PartitionWatch {
   /** Whether a new plan could differ from the last. A change of an ISR or of the leader alone does not set it. */
   hasChanged = false
-  /** Whether an ISR has shrunk, after which its partition may need a broker without room. */
-  hasShrunk = false
   /** By broker: all its replicas. */
   readonly held: Map<number, number> = new Map()
   /** By broker: its replicas that are copying from a leader, in a reassignment or after a restart. */
@@ -41,7 +39,6 @@ export class PartitionWatch {
     if (before !== undefined) this.#count(before, -1)
     if (after !== undefined) this.#count(after, 1)
     this.hasChanged ||= before === undefined || after === undefined || !plansAlike(before, after)
-    this.hasShrunk ||= after !== undefined && before !== undefined && after.isr.length < before.isr.length
     for (const id of after?.isr ?? []) if (before?.isr.includes(id) === false) this.advanced.add(id)
   }
 

@@ -25,9 +25,10 @@ export function noteReplacements(
   const begun = [...held.keys()]
     .filter((id) => !staying.has(id) && !isListed(id))
     .map((brokerId) => ({ brokerId, cause: isDrained(brokerId) ? 'drained' : 'lost' }) as const)
-  const all = [...listed, ...begun].map((each): Replacement => ({
-    ...each,
-    isDone: !held.has(each.brokerId),
+  const all = [...listed, ...begun].map(({ brokerId, cause }): Replacement => ({
+    brokerId,
+    cause,
+    isDone: !held.has(brokerId),
   }))
   const next = [
     ...all.filter(({ isDone }) => isDone).slice(-maxFinished),
