@@ -68,7 +68,8 @@ t.test('a failover does not take a broker that was replaced long ago for a chang
 t.test('a change of the brokers is evened exactly, also through a failover', async (t) => {
   const cluster = tolerant()
   cluster.add(7)
-  while (cluster.replicasOn(7) < 95) cluster.tick()
+  // The rest is within the tolerance.
+  for (let left = 100; left > 0 && cluster.replicasOn(7) < 95; left--) cluster.tick()
   cluster.failOver()
   cluster.settle()
   t.equal(spread(countsOf(cluster, 7)), 1)
