@@ -7,8 +7,9 @@ import {
   type ShardServerOptions,
 } from '../../src/index.ts'
 import { type ClusterOptions, TestCluster } from '../support/cluster.ts'
+import { sessionTimeoutMs, ShardedSystem } from './sharded-system.ts'
 
-export const sessionTimeoutMs = 2_000
+export { sessionTimeoutMs }
 
 /** A counter is a text with one character for each increment, so that a lost or repeated one shows. */
 interface Disk {
@@ -16,29 +17,17 @@ interface Disk {
   readonly counters: Map<number, string>
 }
 
-/**
- * Replicated counters on `openShardServer`. An increment is not idempotent, and a copy replaces the whole counter.
- *
- * Servers and disks are numbered by machine. A server has its machine's number as its id, unless `start` gets another `id`.
- */
-export class Counters {
-  readonly cluster: TestCluster
-  readonly servers = new Map<number, ShardServer>()
-  readonly disks = new Map<number, Disk>()
-  /** The servers that reach the controllers, but no other server. */
-  readonly isolated = new Set<number>()
+/** Replicated counters on `openShardServer`. An increment is not idempotent, and a copy replaces the whole counter. */
+export class Counters extends ShardedSystem<ShardServer, Disk> {
+  readonly topicName = 'counters'
   /** Awaited before a request between two servers arrives. */
   transit: (from: number, to: number, kind: string) => unknown = () => sleep(this.cluster.clock, 1)
-  /** Awaited in each call of a publisher, before its deletions. */
-  publishing: (id: number) => unknown = () => undefined
-  /** Awaited in the write of an empty disk's label. */
-  labelling: () => unknown = () => undefined
   /** Awaited at the start of each copy. */
   copying: (from: number, follower: ShardFollower) => unknown = () => undefined
   readonly #serverOptions: Partial<ShardServerOptions>
 
   constructor(cluster: TestCluster, serverOptions: Partial<ShardServerOptions> = {}) {
-    this.cluster = cluster
+    super(cluster)
     this.#serverOptions = serverOptions
   }
 
@@ -59,34 +48,13 @@ export class Counters {
     for (const id of ids) await counters.start(id)
     await cluster.until(() => cluster.brokers.every(({ serving }) => serving))
     const topic = {
-      name: 'counters',
+      name: counters.topicName,
       assignments: assignments.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
       configs: minimum === 'unset' ? [] : [{ name: 'min.insync.replicas', value: String(minimum) }],
     }
     await cluster.clock.settle(counters.execute.createTopics({ topics: [topic] }))
     await cluster.clock.advance(300)
     return counters
-  }
-
-  get execute() {
-    return this.cluster.process(1).store.execute
-  }
-
-  get partitions() {
-    return [...this.cluster.image.partitions]
-  }
-
-  get isHealed() {
-    return this.partitions.every(
-      ({ isr, replicas, removingReplicas }) =>
-        isr.length === replicas.length && removingReplicas.length === 0,
-    )
-  }
-
-  /** The machine whose process has registered the server `id` last. */
-  machineOf(id: number): number | undefined {
-    const [endPoint] = this.cluster.image.brokers.get(id)?.endPoints ?? []
-    return endPoint && Number(endPoint.host.replace('broker-', ''))
   }
 
   async start(id: number, more: Partial<ShardServerOptions> = {}) {
@@ -132,22 +100,6 @@ export class Counters {
       },
     })
     return this.servers.get(id)!
-  }
-
-  async kill(id: number) {
-    this.servers.delete(id)
-    await this.cluster.kill(id)
-  }
-
-  async stop(id: number) {
-    await this.cluster.clock.settle(this.cluster.process(id).close())
-    this.servers.delete(id)
-  }
-
-  move(partitionIndex: number, replicas: number[] | null) {
-    return this.execute.alterPartitionReassignments({
-      topics: [{ name: 'counters', partitions: [{ partitionIndex, replicas }] }],
-    })
   }
 
   increment(id: number, mark: string, shard = 0, signal?: AbortSignal) {

@@ -17,6 +17,16 @@ const limits = {
   maxStateBytes: 65_536,
 }
 
+const definitions = new Map<string, Controller>()
+
+/** Clusters share a definition, because its generated code would otherwise be compiled again for each seed. */
+function definitionOf(settings: ControllerSettings): Controller {
+  if (Object.values(settings).some((value) => typeof value === 'function')) return defineController(settings)
+  const key = JSON.stringify(settings)
+  if (!definitions.has(key)) definitions.set(key, defineController(settings))
+  return definitions.get(key)!
+}
+
 /** Of every store. */
 export const commandTimeoutMs = 4_000
 
@@ -76,7 +86,7 @@ export class TestCluster {
     this.network = memoryNetwork({ clock: this.clock, random: this.random, latencyMs: 1 })
     const ids = Array.from({ length: controllers }, (_, index) => index + 1)
     this.#peers = Object.fromEntries(ids.map((id) => [id, `controller-${id}:9093`]))
-    this.#definition = defineController({ sessionTimeoutMs, ...settings })
+    this.#definition = definitionOf({ sessionTimeoutMs, ...settings })
     this.#sessionTimeoutMs = sessionTimeoutMs
   }
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import type { Counters } from '../counters.ts'
 import type { Risk } from './risk.ts'
 import type { Run } from './run.ts'
 
@@ -9,14 +10,14 @@ export class Clients {
   requests = 0
   /** A machine that gets no writes. */
   onlyRead: number | undefined
-  readonly #run: Run
+  readonly #run: Run<Counters>
   readonly #risk: Risk
   /** Whether the reads of this seed take no barrier. */
   readonly #readsThroughFollowers: boolean
   #marks = 0x100
   #pausedUntilMs = 0
 
-  constructor(run: Run, risk: Risk) {
+  constructor(run: Run<Counters>, risk: Risk) {
     this.#run = run
     this.#risk = risk
     this.#readsThroughFollowers = run.random.chance(0.3)

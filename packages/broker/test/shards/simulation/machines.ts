@@ -1,5 +1,5 @@
 import type { Broker } from '../../../src/index.ts'
-import type { Counters } from '../counters.ts'
+import type { ShardedSystem } from '../sharded-system.ts'
 
 /** The other of a server's two machines: server 11 runs on machine 11 or 21. */
 export function twinOf(machine: number): number {
@@ -8,11 +8,11 @@ export function twinOf(machine: number): number {
 
 /** Starts and stops the processes of servers, as an operator who never starts an outdated disk does. */
 export class Machines {
-  readonly #system: Counters
+  readonly #system: ShardedSystem
   /** The machine on which a server starts next, if it has ever had two. */
   readonly #homes = new Map<number, number>()
 
-  constructor(system: Counters) {
+  constructor(system: ShardedSystem) {
     this.#system = system
   }
 

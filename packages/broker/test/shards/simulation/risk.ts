@@ -1,14 +1,14 @@
-import type { Counters } from '../counters.ts'
+import type { ShardedSystem } from '../sharded-system.ts'
 
 /**
  * Keeps the faults within the guarantees, which cover the lost data of one server at a time. They cover none under a minimum of 1, or
  * after a change of the minimum has cleared the eligible leader replicas.
  */
 export class Risk {
-  readonly #system: Counters
+  readonly #system: ShardedSystem
   #current: { readonly cause: number | 'minimum'; readonly isOver: () => boolean } | undefined
 
-  constructor(system: Counters) {
+  constructor(system: ShardedSystem) {
     this.#system = system
   }
 

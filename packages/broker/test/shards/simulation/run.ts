@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict'
 import { errorCode } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
-import type { Counters } from '../counters.ts'
+import type { ShardedSystem } from '../sharded-system.ts'
 
 const expected =
   /^(BROKER_(NOT_LEADER|NOT_ENOUGH_REPLICAS|OUTCOME_UNKNOWN|CLOSED|REPLICA_RESUMED)|STORE_(NO_LEADER|CLOSED|OUTCOME_UNKNOWN))$/
 
 /** Advances the time of one seed, and throws the first violation of the work that runs meanwhile. */
-export class Run {
-  readonly system: Counters
+export class Run<System extends ShardedSystem = ShardedSystem> {
+  readonly system: System
   readonly random: SeededRandom
   readonly #violations: unknown[] = []
 
-  constructor(system: Counters, random: SeededRandom) {
+  constructor(system: System, random: SeededRandom) {
     this.system = system
     this.random = random
   }
@@ -22,6 +22,11 @@ export class Run {
     return work.catch((error: unknown) => {
       if (!expected.test(errorCode(error) ?? '')) this.#violations.push(error)
     })
+  }
+
+  /** Fails the seed from code that would swallow an error. */
+  violate(message: string): void {
+    this.#violations.push(new assert.AssertionError({ message }))
   }
 
   settle(work: Promise<unknown>): Promise<unknown> {

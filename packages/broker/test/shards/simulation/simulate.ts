@@ -4,7 +4,7 @@ import { seededRandom } from '@quorate/base/testing'
 import { Counters } from '../counters.ts'
 import { Clients } from './clients.ts'
 import type { FaultContext, Faults } from './faults/fault.ts'
-import { losses } from './faults/losses.ts'
+import { erasures, losses } from './faults/losses.ts'
 import { minimums, restoreMinimum } from './faults/minimum.ts'
 import { moves } from './faults/moves.ts'
 import { outages } from './faults/outages.ts'
@@ -13,13 +13,16 @@ import { Machines } from './machines.ts'
 import { Risk } from './risk.ts'
 import { Run } from './run.ts'
 
+type Context = FaultContext<Counters> & { readonly clients: Clients }
+
 const ids = [11, 12, 13, 14]
 const shards = [0, 1]
-const faults: Faults = {
+const faults: Faults<Context> = {
   repair,
   repairAgain: repair,
   ...outages,
   ...moves,
+  ...erasures,
   ...losses,
   ...successors,
   ...minimums,
@@ -58,7 +61,7 @@ export async function simulate(seed: number): Promise<number> {
   }
 }
 
-async function injectFaults(context: FaultContext): Promise<void> {
+async function injectFaults(context: Context): Promise<void> {
   const { run, system, random, machines, risk } = context
   // Each seed omits some kinds of faults, so that the others meet more often.
   const kinds = Object.keys(faults).filter((name) => name === 'repair' || random.chance(0.55))
@@ -74,7 +77,7 @@ async function injectFaults(context: FaultContext): Promise<void> {
 }
 
 /** Ends every fault, except that a displaced process keeps running. */
-async function repair(context: FaultContext): Promise<void> {
+async function repair(context: Context): Promise<void> {
   const { system, machines, clients, slow } = context
   system.cluster.network.heal()
   system.isolated.clear()
@@ -84,7 +87,7 @@ async function repair(context: FaultContext): Promise<void> {
   for (const id of ids) await machines.start(id)
 }
 
-async function checkRecovery(context: FaultContext): Promise<void> {
+async function checkRecovery(context: Context): Promise<void> {
   const { run, system, random, clients, someServers } = context
   const { clock } = system.cluster
   const { confirmed } = clients

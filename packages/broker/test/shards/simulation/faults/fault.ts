@@ -1,17 +1,17 @@
 import type { SeededRandom } from '@quorate/base/testing'
-import type { Counters } from '../../counters.ts'
+import type { ShardedSystem } from '../../sharded-system.ts'
 import type { Clients } from '../clients.ts'
 import type { Machines } from '../machines.ts'
 import type { Risk } from '../risk.ts'
 import type { Run } from '../run.ts'
 
 /** The parts of one seed that faults act on. */
-export interface FaultContext {
+export interface FaultContext<System extends ShardedSystem = ShardedSystem> {
   readonly run: Run
-  readonly system: Counters
+  readonly system: System
   readonly random: SeededRandom
   readonly machines: Machines
-  readonly clients: Clients
+  readonly clients: Pick<Clients, 'onlyRead' | 'pause'>
   readonly risk: Risk
   /** The machines whose publishers are slow. */
   readonly slow: Set<number>
@@ -26,4 +26,6 @@ export interface Target {
   readonly shard: number
 }
 
-export type Faults = Readonly<Record<string, (context: FaultContext, target: Target) => unknown>>
+export type Faults<Context = FaultContext> = Readonly<
+  Record<string, (context: Context, target: Target) => unknown>
+>

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { errorCode } from '@quorate/base'
-import type { Faults } from './fault.ts'
+import type { Counters } from '../../counters.ts'
+import type { FaultContext, Faults } from './fault.ts'
 
-/** Losses of one server's data. */
-export const losses: Faults = {
+/** A running server erases one replica. */
+export const erasures: Faults<FaultContext<Counters>> = {
   erase({ run, system, machines, risk }, { id, machine, shard }) {
     let isErased = false
     if (!risk.take(id, () => isErased)) return
@@ -16,6 +17,10 @@ export const losses: Faults = {
     })
     void run.watch(erased)
   },
+}
+
+/** Losses of one server's disk. */
+export const losses: Faults = {
   async loseDisk({ machines, risk }, { id, machine }) {
     if (!risk.take(id, () => machines.isServing(id))) return
     await machines.stop(machine, false)
@@ -27,7 +32,7 @@ export const losses: Faults = {
     if (!risk.take(id, () => machines.isServing(id))) return
     await machines.stop(machine, false)
     await run.settle(system.cluster.process(1).store.attempt.unregisterBroker({ brokerId: id }))
-    system.disks.set(19, system.disks.get(machine)!)
+    system.disks.set(19, system.disks.get(machine))
     const isRefused = await system.start(19).then(
       () => false,
       (error: unknown) => errorCode(error) === 'BROKER_STORAGE_MISMATCH',

@@ -2,18 +2,16 @@ import { configByTopic, ConfigOperation, ConfigResource } from '@quorate/control
 import type { FaultContext, Faults } from './fault.ts'
 
 const name = 'min.insync.replicas'
-const topic = { resourceType: ConfigResource.topic, resourceName: 'counters' }
-const cluster = { resourceType: ConfigResource.broker, resourceName: '' }
 
 function minimumOf({ system }: FaultContext): number {
-  return Number(configByTopic(system.cluster.image, name)(topic.resourceName))
+  return Number(configByTopic(system.cluster.image, name)(system.topicName))
 }
 
-async function setMinimum(
-  context: FaultContext,
-  resource: typeof topic | typeof cluster,
-  minimum: number,
-): Promise<void> {
+async function setMinimum(context: FaultContext, scope: 'topic' | 'cluster', minimum: number): Promise<void> {
+  const resource =
+    scope === 'topic'
+      ? { resourceType: ConfigResource.topic, resourceName: context.system.topicName }
+      : { resourceType: ConfigResource.broker, resourceName: '' }
   const configs = [{ name, configOperation: ConfigOperation.set, value: String(minimum) }]
   await context.run.settle(
     context.system.execute.incrementalAlterConfigs({ resources: [{ ...resource, configs }] }),
@@ -22,7 +20,7 @@ async function setMinimum(
 
 /** Returns to the minimum that survives both a lost disk and a stopped server. */
 export async function restoreMinimum(context: FaultContext): Promise<void> {
-  if (minimumOf(context) !== 2) await setMinimum(context, topic, 2)
+  if (minimumOf(context) !== 2) await setMinimum(context, 'topic', 2)
 }
 
 /** Changes of `min.insync.replicas`. */
@@ -38,7 +36,7 @@ export const minimums: Faults = {
     }
     if (stopped.length > 0) await run.within(3_000, () => system.partitions[shard]!.leader === -1)
     // The topic's own minimum overrides the cluster's, but a write of either clears eligible leader replicas.
-    await setMinimum(context, random.chance(0.7) ? topic : cluster, random.pick([1, 2, 3]))
+    await setMinimum(context, random.chance(0.7) ? 'topic' : 'cluster', random.pick([1, 2, 3]))
     for (const id of random.shuffled(stopped)) await machines.start(id)
   },
 }

@@ -1,6 +1,6 @@
 import { sleep } from '@quorate/base'
 import { commandTimeoutMs } from '../../../support/cluster.ts'
-import { sessionTimeoutMs } from '../../counters.ts'
+import { sessionTimeoutMs } from '../../sharded-system.ts'
 import { twinOf } from '../machines.ts'
 import type { Faults } from './fault.ts'
 import { elect } from './moves.ts'
