@@ -1,0 +1,27 @@
+import type { FaultContext } from '../../../broker/test/shards/simulation/faults/fault.ts'
+import { restoreMinimum } from '../../../broker/test/shards/simulation/faults/minimum.ts'
+import type { Clients } from './clients.ts'
+import type { Profile } from './profile.ts'
+import type { Disk, Lists } from './system.ts'
+
+export const ids = [11, 12, 13, 14]
+
+/** The parts of one seed. */
+export interface Context extends FaultContext<Lists> {
+  readonly clients: Clients
+  readonly profile: Profile
+  readonly counts: Readonly<Record<string, number>>
+  /** An earlier copy of each machine's disk. */
+  readonly oldDisks: Map<number, Disk>
+}
+
+/** Ends the faults of processes and links, except that a displaced process keeps running. */
+export async function repair(context: Context): Promise<void> {
+  const { system, machines, clients, slow, profile } = context
+  system.cluster.network.heal()
+  system.isolated.clear()
+  slow.clear()
+  clients.onlyRead = undefined
+  if (profile.minimum === 2) await restoreMinimum(context)
+  for (const id of ids) await machines.start(id)
+}

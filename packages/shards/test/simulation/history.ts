@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict'
+
+/** A write, an import, a read or an export. */
+export interface Operation {
+  readonly name: string
+  /** What a write or an import appends. */
+  readonly marks: readonly string[]
+  /** The greatest length that a client had seen when it began. */
+  readonly seenBefore: number
+  /** How many of the history's orphans preceded it. */
+  readonly orphansBefore: number
+  /** The list's length after it, if it has succeeded. */
+  length?: number
+  /** What a read or an export has returned. */
+  list?: readonly string[]
+  isRefused?: boolean
+}
+
+/**
+ * What the clients have seen of one shard. Marks are unique and a list only grows, so the final list is the only possible order of
+ * the writes, and the check needs no search.
+ */
+export class History {
+  readonly #operations: Operation[] = []
+  /** The writes that had changed a replica when their outcome was reported as unknown. */
+  readonly #orphans: string[] = []
+  #seen = 0
+
+  begin(name: string, marks: readonly string[] = []): Operation {
+    const operation = { name, marks, seenBefore: this.#seen, orphansBefore: this.#orphans.length }
+    this.#operations.push(operation)
+    return operation
+  }
+
+  succeed(operation: Operation, result: number | readonly string[]): void {
+    if (typeof result !== 'number') operation.list = result
+    operation.length = typeof result === 'number' ? result : result.length
+    this.#seen = Math.max(this.#seen, operation.length)
+  }
+
+  /** Linearizability would let it take effect at any later time. Rule 5 does not. */
+  orphan(mark: string): void {
+    this.#orphans.push(mark)
+  }
+
+  /** What holds even after a loss. */
+  checkIntegrity(final: readonly string[]): void {
+    const allowed = new Set(this.#operations.flatMap(({ marks, isRefused }) => (isRefused ? [] : marks)))
+    for (const list of [final, ...this.#operations.map((operation) => operation.list ?? [])]) {
+      assert(new Set(list).size === list.length, 'a write is applied twice')
+      for (const mark of list) if (!allowed.has(mark)) assert.fail(`the refused write ${mark} has appeared`)
+    }
+  }
+
+  checkLinearizable(final: readonly string[]): void {
+    const places = new Map(final.map((mark, index) => [mark, index]))
+    for (const { name, marks, seenBefore, orphansBefore, length, list } of this.#operations) {
+      const place = places.get(marks[0]!)
+      if (place !== undefined) {
+        assert(place >= seenBefore, `${name} precedes a request that had ended before it began`)
+        assert(
+          marks.every((mark, index) => final[place + index] === mark),
+          `${name} is incomplete`,
+        )
+      }
+      if (length === undefined) continue
+      if (list === undefined) assert(place === length - marks.length, `${name} was acknowledged, and is lost`)
+      else
+        assert(
+          list.every((mark, index) => final[index] === mark),
+          `${name} is undone`,
+        )
+      assert(length >= seenBefore, `${name} is stale`)
+      for (const mark of this.#orphans.slice(0, orphansBefore))
+        if ((places.get(mark) ?? -1) >= length) assert.fail(`${mark} has appeared after ${name} missed it`)
+    }
+  }
+}

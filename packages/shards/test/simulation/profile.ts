@@ -1,0 +1,33 @@
+import type { SeededRandom } from '@quorate/base/testing'
+import type { Limits } from '../../src/limits.ts'
+
+/** The settings of one seed. */
+export interface Profile {
+  /** With 2, the faults also change it for a while. */
+  readonly minimum: 1 | 2
+  /** It leaves the assumptions, with unclean elections and old disks. Writes may be lost and reads stale, but replicas must converge. */
+  readonly mayLose: boolean
+  readonly controllers: number
+  readonly hasBalancer: boolean
+  readonly maxCopiesPerFollower: number
+  readonly limits: Partial<Limits>
+}
+
+export function drawProfile(random: SeededRandom): Profile {
+  const mayLose = random.chance(0.12)
+  return {
+    minimum: random.chance(0.1) ? 1 : 2,
+    mayLose,
+    controllers: random.chance(0.25) ? 3 : 1,
+    hasBalancer: random.chance(0.8),
+    maxCopiesPerFollower: random.pick([1, 8]),
+    // A retained group counts about 500 bytes, a mark in a snapshot 12, and a waiting request 2,000.
+    limits: {
+      ...(random.chance(0.6) && { recentBytes: random.pick([1_500, 4_000]) }),
+      ...(random.chance(0.2) && { pinnedBytes: 6_000 }),
+      ...(random.chance(0.6) && { pieceBytes: random.pick([150, 600]) }),
+      ...(random.chance(0.3) && { groupBytes: 25 }),
+      ...(random.chance(0.2) && { waitingBytes: 30_000 }),
+    },
+  }
+}

@@ -1,0 +1,51 @@
+export type Edit = readonly [file: URL, find: string, replace: string]
+
+const source = (file: string): URL => new URL(`../../src/${file}.ts`, import.meta.url)
+const server = source('server/serve-shards')
+const replica = source('replica/replica')
+const round = source('leader/round')
+const copy = source('leader/copy')
+
+/** For each rule of decision 95, the edits that leave it out. */
+export const rules: Readonly<Record<string, readonly Edit[]>> = {
+  'rule 1: a term has the broker epoch': [[server, 'server!.broker.brokerEpoch ?? 0', '0']],
+  'rule 2: append only after the named position': [
+    [replica, '!isSame(previous, this.position)', 'false'],
+    [replica, '!follows || comparePositions(group.position, this.position) <= 0', 'false'],
+  ],
+  'rule 2: fill a gap in send': [
+    [
+      round,
+      'await new CatchUp(this.#replica.end(',
+      'throw new Error("a gap"); if (false) new CatchUp(this.#replica.end(',
+    ],
+  ],
+  'rule 3: followers confirm a read': [
+    [
+      round,
+      'const there = remote(follower)',
+      'const there = group === undefined && this.#reads.length > 0 ? async () => previous : remote(follower)',
+    ],
+  ],
+  'rule 3: an unconfirmed read takes a barrier': [[round, '!this.#isConfirmed', 'false']],
+  'rule 4: adopt a newer replica': [[copy, 'comparePositions(position, replica.position) > 0', 'false']],
+  'rule 5: the first read stores a version': [[round, 'this.#reads.length > 0 && order > 0', 'false']],
+  'rule 6: check the followers after an adoption': [[copy, 'this.#onAdoption()', ';']],
+  'rule 7: positions only rise': [
+    [source('replica/snapshots'), 'order < 0 || (order === 0 && !isInDoubt)', 'false'],
+  ],
+  'rule 8: a missing replica is lost': [
+    [source('server/local-shards'), 'broker.suspend(partition, { hasLostData: true, signal })', 'undefined'],
+  ],
+  'rule 9: a copy retains its groups': [[copy, 'replica.stored.history.pin()', 'undefined']],
+  'rule 10: an error after a change is an unknown outcome': [
+    [
+      round,
+      'outcome.reject(outcomeUnknown(error))',
+      'outcome.reject(error.code === "BROKER_OUTCOME_UNKNOWN" ? outcomeUnknown(error) : unavailable(error))',
+    ],
+  ],
+  'rule 11: a closing server refuses new requests': [[server, 'closed === undefined ?', 'true ?']],
+  'rule 11: a closing server finishes its requests': [[server, 'await shards.idle()', ';']],
+  'a version contains its group': [[replica, 'isStored ? await', 'false ? await']],
+}

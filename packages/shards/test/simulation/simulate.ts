@@ -1,0 +1,192 @@
+import assert from 'node:assert/strict'
+import { sleep } from '@quorate/base'
+import { seededRandom } from '@quorate/base/testing'
+import { sessionTimeoutMs } from '../../../broker/test/shards/sharded-system.ts'
+import type { Faults } from '../../../broker/test/shards/simulation/faults/fault.ts'
+import { losses } from '../../../broker/test/shards/simulation/faults/losses.ts'
+import { minimums } from '../../../broker/test/shards/simulation/faults/minimum.ts'
+import { moves } from '../../../broker/test/shards/simulation/faults/moves.ts'
+import { outages } from '../../../broker/test/shards/simulation/faults/outages.ts'
+import { successors } from '../../../broker/test/shards/simulation/faults/successors.ts'
+import { Machines } from '../../../broker/test/shards/simulation/machines.ts'
+import { Risk } from '../../../broker/test/shards/simulation/risk.ts'
+import { Run } from '../../../broker/test/shards/simulation/run.ts'
+import { TestCluster } from '../../../broker/test/support/cluster.ts'
+import { Clients } from './clients.ts'
+import { type Context, ids, repair } from './context.ts'
+import { damages } from './faults/damages.ts'
+import { operations } from './faults/operations.ts'
+import type { Observer } from './observer.ts'
+import { drawProfile } from './profile.ts'
+import { type Scenario, scenarios, write } from './scenarios.ts'
+import { Lists } from './system.ts'
+
+const steps = 16
+const cycle = Object.keys(scenarios).length + 3
+const faults: Faults<Context> = {
+  repair,
+  repairAgain: repair,
+  ...outages,
+  ...moves,
+  ...losses,
+  ...successors,
+  ...minimums,
+  ...damages,
+  ...operations,
+}
+
+/**
+ * Runs the package and its client under faults.
+ *
+ * @param print - receives one line for each event
+ * @returns the counts of requests and faults
+ * @throws at a history that is not linearizable, unequal replicas, a broken promise to the storage, or a stall
+ */
+export async function simulate(
+  seed: number,
+  print?: (line: string) => void,
+): Promise<Record<string, number>> {
+  const random = seededRandom(seed)
+  // Any `cycle` consecutive seeds run every scenario. The balancer would move the replicas that a scenario has chosen.
+  const named = Object.entries(scenarios)[seed % cycle]
+  const profile = { ...drawProfile(random), ...(named && { hasBalancer: false, ...named[1].needs }) }
+  const { controllers, hasBalancer } = profile
+  const balancer = hasBalancer && { replaceAfterMs: sessionTimeoutMs }
+  const cluster = await TestCluster.open({ seed, controllers, brokers: 0, sessionTimeoutMs, balancer })
+  const { clock } = cluster
+  const counts: Record<string, number> = {}
+  const observer: Observer = {
+    violate: (message) => run.violate(message),
+    count: (what) => void (counts[what] = (counts[what] ?? 0) + 1),
+    trace: print && tracer(cluster, print),
+  }
+  observer.trace?.(JSON.stringify(profile))
+  if (hasBalancer) observer.count('seeds with the balancer')
+  observer.count(`seeds with minimum ${profile.minimum}${profile.mayLose ? ', outside the assumptions' : ''}`)
+  const system = new Lists(cluster, profile, random, observer)
+  const run: Run<Lists> = new Run(system, random)
+  const slow = new Set<number>()
+  system.publishing = (machine) => slow.has(machine) && sleep(clock, random.between(0, 3_000))
+  const someServers = (): number[] => random.shuffled(ids).slice(0, 3)
+  for (const id of ids) await system.start(id)
+  await cluster.until(() => cluster.brokers.every(({ serving }) => serving))
+  const configs = [
+    { name: 'min.insync.replicas', value: String(profile.minimum) },
+    { name: 'unclean.leader.election.enable', value: String(profile.mayLose) },
+  ]
+  const assignments = [0, 1].map((partitionIndex) => ({ partitionIndex, brokerIds: someServers() }))
+  await clock.settle(
+    system.execute.createTopics({ topics: [{ name: system.topicName, assignments, configs }] }),
+  )
+  const clients = new Clients(run, ids, observer)
+  const parts = { machines: new Machines(system), risk: new Risk(system), oldDisks: new Map() }
+  const context: Context = { run, system, random, clients, slow, someServers, profile, counts, ...parts }
+  for (const shard of clients.shards) await write(context, 2, shard)
+  if (named !== undefined) await runScenario(context, observer, ...named)
+  await injectFaults(context, observer)
+  await checkRecovery(context)
+  const result = { ...counts }
+  await clock.settle(clients.close())
+  await system.kill(...system.servers.keys())
+  await run.pass(0)
+  await cluster.close()
+  return result
+}
+
+/** Before each line, it prints the partitions that have changed. A timer for that would change the run. */
+function tracer(cluster: TestCluster, print: (line: string) => void): (line: string) => void {
+  const last: string[] = []
+  return (line) => {
+    const time = cluster.clock.now().toFixed(1).padStart(9)
+    for (const row of cluster.active === undefined ? [] : cluster.image.partitions) {
+      const { partitionId, leader, leaderEpoch, replicas, isr, eligibleLeaderReplicas } = row
+      const state = JSON.stringify({ leader, leaderEpoch, replicas, isr, eligibleLeaderReplicas })
+      if (state !== last[partitionId]) print(`${time} shard ${partitionId} is ${state}`)
+      last[partitionId] = state
+    }
+    print(`${time} ${line}`)
+  }
+}
+
+async function runScenario(
+  context: Context,
+  { count, trace }: Observer,
+  name: string,
+  scenario: Scenario,
+): Promise<void> {
+  const { run, system } = context
+  await run.pass(100)
+  count(`scenario ${name}`)
+  trace?.(`scenario ${name}`)
+  const { leader, replicas } = system.partitions[0]!
+  await scenario.run(context, leader, replicas.filter((id) => id !== leader) as [number, number])
+}
+
+async function injectFaults(context: Context, { count, trace }: Observer): Promise<void> {
+  const { run, system, random, machines, clients, risk, profile, oldDisks } = context
+  // A minimum of 1 survives no loss of data.
+  if (profile.minimum === 1) risk.take('minimum', () => false)
+  // Each seed omits some kinds of faults, so that the others meet more often.
+  const kinds = Object.keys(faults).filter(
+    (name) => name === 'repair' || (random.chance(0.55) && (profile.minimum === 2 || !(name in minimums))),
+  )
+  Object.assign(system.wires, {
+    share: random.pick([0, 0.003, 0.02]),
+    duplicates: random.pick([0, 0.05]),
+    jitterMs: random.pick([0, 0, 30]),
+  })
+  Object.assign(system.diskFaults, {
+    share: random.pick([0, 0.01, 0.05]),
+    syncMs: random.pick([0, 10]),
+    commitMs: random.pick([0, 100]),
+    snapshotMs: random.pick([0, 100]),
+  })
+  clients.pause(0)
+  for (let step = 0; step < steps; step++) {
+    if (step % 6 === 0)
+      for (const [machine, disk] of system.disks) oldDisks.set(machine, structuredClone(disk))
+    const shard = random.upTo(system.partitions.length)
+    const id = random.chance(0.5) ? system.partitions[shard]!.leader : random.pick(ids)
+    const [machine] = random.shuffled(machines.running(id))
+    risk.review()
+    clients.writeShare = random.pick([0, 0.2, 0.7, 0.7, 1])
+    if (machine !== undefined) {
+      const kind = random.pick(kinds)
+      count(`fault ${kind}`)
+      trace?.(`fault ${kind} on machine ${machine} and shard ${shard}`)
+      await faults[kind]!(context, { id, machine, shard })
+    } else if (id > 0) await machines.start(id)
+    await run.pass(random.between(0, random.pick([50, 400, 2_500])))
+  }
+}
+
+async function checkRecovery(context: Context): Promise<void> {
+  const { run, system, clients, profile, someServers } = context
+  const { wires, diskFaults, cluster } = system
+  // From here on, no request can hide a difference or repair it.
+  clients.pause(Infinity)
+  Object.assign(wires, { share: 0, duplicates: 0 })
+  diskFaults.share = 0
+  await repair(context)
+  await run.until('requests do not end', () => clients.pending === 0 && wires.delayed === 0)
+  await run.until('the servers do not return', () =>
+    ids.every((id) => system.servers.get(system.machineOf(id)!)?.broker.serving === true),
+  )
+  for (const { partitionId, replicas, removingReplicas } of system.partitions)
+    if (replicas.length - removingReplicas.length < 3)
+      await run.settle(system.move(partitionId, someServers()))
+  await run.until('the ISRs do not fill', () => system.isHealed)
+  await run.until('idle replicas differ', () => system.isHealed && system.isEqual)
+  // An abandoned transfer expires after a minute.
+  const isReleased = (): boolean => ![...system.storages.values()].some((one) => one.hasOpenTransfers)
+  assert(await run.within(70_000, isReleased, 500), 'a snapshot or an installation is left open')
+  const client = clients.connect(ids.map((id) => system.machineOf(id)!))
+  for (const { partitionId: shard, leader } of system.partitions) {
+    const final = [...system.stored(leader, shard)!.marks]
+    const read = await cluster.clock.settle(clients.read(shard, client))
+    assert.deepEqual(read, final, `a read of shard ${shard} does not return what its replicas have`)
+    const history = clients.historyOf(shard)
+    history.checkIntegrity(final)
+    if (!profile.mayLose) history.checkLinearizable(final)
+  }
+}

@@ -1,0 +1,164 @@
+import { errorCode, type Logger, raceSignal } from '@quorate/base'
+import type { SeededRandom } from '@quorate/base/testing'
+import type { BrokerOptions, DiskLabel } from '@quorate/broker'
+import { ShardedSystem } from '../../../broker/test/shards/sharded-system.ts'
+import type { TestCluster } from '../../../broker/test/support/cluster.ts'
+import { keyOf } from '../../src/format/keys.ts'
+import type { ShardService } from '../../src/index.ts'
+import { serveOn } from '../../src/server/serve-shards.ts'
+import { change, query, type Stored } from '../support/memory-storage.ts'
+import type { Observer } from './observer.ts'
+import type { Profile } from './profile.ts'
+import { type DiskFaults, SimulatedStorage } from './storage.ts'
+import { Wires } from './wires.ts'
+
+export const maxLagMs = 600
+
+export interface Disk {
+  label?: DiskLabel
+  readonly replicas: Map<string, Stored>
+}
+
+/** Servers of the package, whose shards are lists of marks. */
+export class Lists extends ShardedSystem<ShardService, Disk> {
+  readonly topicName = 'lists'
+  readonly wires: Wires
+  readonly diskFaults: DiskFaults = { share: 0, syncMs: 0, commitMs: 0, snapshotMs: 0 }
+  /** Of the running processes. */
+  readonly storages = new Map<number, SimulatedStorage>()
+  /** Every mark that some disk has stored. */
+  readonly applied = new Set<string>()
+  readonly #profile: Profile
+  readonly #random: SeededRandom
+  readonly #observer: Observer
+
+  constructor(cluster: TestCluster, profile: Profile, random: SeededRandom, observer: Observer) {
+    super(cluster)
+    this.wires = new Wires(cluster, random, this.isolated, observer)
+    this.#profile = profile
+    this.#random = random
+    this.#observer = observer
+  }
+
+  /** The replica of a shard on the disk of the server `id`. */
+  stored(id: number, shard: number): Stored | undefined {
+    return this.disks.get(this.machineOf(id)!)?.replicas.get(keyOf(this.partitions[shard]!))
+  }
+
+  /** Whether all replicas of each shard have the same data and version. */
+  get isEqual(): boolean {
+    return this.partitions.every(({ replicas }, shard) => {
+      const states = replicas.map((id) => this.stored(id, shard))
+      if (states.includes(undefined)) return false
+      return new Set(states.map((state) => `${state!.version?.join()} ${state!.marks.join()}`)).size === 1
+    })
+  }
+
+  /** Starts a process again if a storage's error ends its start, as a supervisor does. */
+  async start(machine: number, { id = machine } = {}): Promise<void> {
+    this.#observer.trace?.(`machine ${machine} starts server ${id}`)
+    try {
+      await this.cluster.start(machine, { open: (options) => this.#open(machine, { ...options, id }) })
+    } catch (error) {
+      if (errorCode(error) !== 'SHARD_STORAGE_FAILED') throw error
+      await this.start(machine, { id })
+    }
+  }
+
+  /** All die in the same instant. */
+  override async kill(...machines: number[]): Promise<void> {
+    for (const machine of machines) {
+      this.#observer.count('kills')
+      this.#observer.trace?.(`machine ${machine} is killed`)
+      this.storages.get(machine)!.isDead = true
+      this.wires.kill(machine)
+      this.cluster.network.kill(this.cluster.process(machine).host)
+    }
+    await Promise.resolve()
+    const closed = machines.map((machine) => this.#close(machine, false))
+    for (const machine of machines) await super.kill(machine)
+    await this.cluster.clock.settle(Promise.all(closed))
+  }
+
+  override async stop(machine: number): Promise<void> {
+    this.#observer.count('orderly stops')
+    this.#observer.trace?.(`machine ${machine} stops`)
+    await this.cluster.clock.settle(this.#close(machine, true), 120_000)
+    await super.stop(machine)
+  }
+
+  async #close(machine: number, controlled: boolean): Promise<void> {
+    const storage = this.storages.get(machine)!
+    this.storages.delete(machine)
+    try {
+      await this.servers.get(machine)!.close({ controlled })
+    } catch (error) {
+      if (errorCode(error) !== 'SHARD_STORAGE_FAILED') throw error
+    }
+    if (storage.opened.size > 0)
+      this.#observer.violate(`machine ${machine} has closed, and left a replica open`)
+  }
+
+  async #open(
+    machine: number,
+    { logDirs: _logDirs, endPoints: _endPoints, metrics: _metrics, ...options }: BrokerOptions,
+  ) {
+    const disk: Disk = this.disks.get(machine) ?? { replicas: new Map() }
+    this.disks.set(machine, disk)
+    const { trace } = this.#observer
+    const storage = new SimulatedStorage(disk.replicas, {
+      ...this.#observer,
+      trace: trace && ((line) => trace(`machine ${machine} ${line}`)),
+      clock: options.clock!,
+      random: this.#random,
+      faults: this.diskFaults,
+      onApplied: (marks) => marks.forEach((mark) => this.applied.add(mark)),
+    })
+    const writeLabel = async (label: DiskLabel): Promise<void> => {
+      disk.label = label
+      await this.labelling()
+    }
+    const { limits, maxCopiesPerFollower } = this.#profile
+    const opening = serveOn(
+      {
+        ...options,
+        path: 'disk',
+        listen: `broker-${machine}:1`,
+        transport: this.wires.transport(machine),
+        change,
+        query,
+        storage,
+        maxLagMs,
+        maxCopiesPerFollower,
+        logger: this.#loggerOf(machine),
+        publishers: [
+          {
+            name: 'slow',
+            publish: async (_, { signal }) =>
+              void (await raceSignal(Promise.resolve(this.publishing(machine)), signal)),
+          },
+        ],
+      },
+      async () => ({ label: disk.label, writeLabel, close: async () => undefined }),
+      limits,
+    )
+    const service = await this.cluster.clock.settle(opening)
+    this.servers.set(machine, service)
+    this.storages.set(machine, storage)
+    return service.broker
+  }
+
+  #loggerOf(machine: number): Logger {
+    const { violate, count, trace } = this.#observer
+    const log: Logger['warn'] = (fields, message) => {
+      const { code, err } = fields as { code?: string; err?: unknown }
+      trace?.(`machine ${machine} logs: ${message}${err instanceof Error ? ` (${err.message})` : ''}`)
+      if (code === 'SHARD_WRITES_OVERWRITTEN') count('warnings of overwritten writes')
+      const isLoss = code === 'SHARD_WRITES_OVERWRITTEN' && !this.#profile.mayLose
+      const isBug = err instanceof TypeError || errorCode(err) === 'INVARIANT_BROKEN'
+      if (isLoss || isBug || code === 'SHARD_STORAGE_MISMATCH')
+        violate(`machine ${machine} logs: ${message}${isBug ? ` ${(err as Error).stack}` : ''}`)
+    }
+    return { debug: log, info: log, warn: log, error: log }
+  }
+}
