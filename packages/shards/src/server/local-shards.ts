@@ -25,6 +25,8 @@ export class LocalShards implements DeltaPublisher {
   readonly #shards = new Map<string, Shard>()
   /** The replicas that were missing at the start, until they are open again. Undefined before the first image. */
   #lost: Map<string, LocalPartition> | undefined
+  /** The replicas to remove. A failed removal leaves one closed, so it is repeated even if the replica has been assigned again. */
+  readonly #leaving = new Set<string>()
   /** See `#yieldIfUnwritten`. */
   readonly #yielded = new Set<string>()
 
@@ -65,7 +67,8 @@ export class LocalShards implements DeltaPublisher {
           !emptyOf(image, partition).some(({ brokerId }) => brokerId === this.#broker().id),
       ),
     )
-    await forEach([...strays, ...deletes.map(keyOf)], atOnce, (key) => this.#remove(key))
+    for (const key of [...strays, ...deletes.map(keyOf)]) this.#leaving.add(key)
+    await forEach(this.#leaving, atOnce, (key) => this.#remove(key))
     await this.#replaceLost(this.#lost, signal)
     const missing = [...assigned.values()].filter((partition) => this.get(partition) === undefined)
     await forEach(missing, atOnce, async (partition) => {
@@ -153,6 +156,7 @@ export class LocalShards implements DeltaPublisher {
     await shard?.replica.close()
     await callStorage(this.#ports, `remove of ${key}`, () => this.#storage.remove(key))
     this.#shards.delete(key)
+    this.#leaving.delete(key)
     await afterOthers()
   }
 }
