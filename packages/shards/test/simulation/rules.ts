@@ -11,7 +11,7 @@ export const rules: Readonly<Record<string, readonly Edit[]>> = {
   'rule 1: a term has the broker epoch': [[server, 'server!.broker.brokerEpoch ?? 0', '0']],
   'rule 2: append only after the named position': [
     [replica, '!isSame(previous, this.position)', 'false'],
-    [replica, '!follows || comparePositions(group.position, this.position) <= 0', 'false'],
+    [replica, '!follows || comparePositions(group.position, at) <= 0', 'false'],
   ],
   'rule 2: fill a gap in send': [
     [

@@ -10,7 +10,7 @@ type Replica = ShardReplica<string, number, null, string[]>
 
 /** The faults of all disks. */
 export interface DiskFaults {
-  /** The share of calls that are slow. Half as many throw, before or after their effect. */
+  /** About the share of calls that are slow. Half as many throw, before or after their effect. */
   share: number
   /** The longest time of an ordinary `apply`. */
   syncMs: number
@@ -27,6 +27,9 @@ export interface StoragePorts extends Observer {
   /** A disk has stored these marks. */
   readonly onApplied: (marks: readonly string[]) => void
 }
+
+/** A snapshot has so many chunks that it would otherwise never complete, and a seed has so few removals that none would fail. */
+const weights: Readonly<Record<string, number>> = { chunk: 0.025, remove: 8 }
 
 /** A chunk that an installation discards. It spreads an import over several pieces. */
 export const padding = new Uint8Array(20_000)
@@ -145,8 +148,7 @@ export class SimulatedStorage implements ShardStorage<string, number, null, stri
   async #disturb(method: string, when: 'before' | 'after'): Promise<void> {
     const { clock, random, faults, count, trace } = this.#ports
     if (this.isDead) return
-    // A snapshot has so many chunks that it would otherwise never complete.
-    const share = faults.share / (method === 'chunk' ? 40 : 2)
+    const share = faults.share * (weights[method] ?? 0.5)
     const usualMs = when === 'before' ? this.#usualMs(method) : 0
     const delayMs = random.chance(share) ? random.between(0, 300) : usualMs
     if (delayMs > 0) await sleep(clock, delayMs)
