@@ -62,9 +62,7 @@ export class LocalShards implements DeltaPublisher {
     const strays = reset ? [...this.#shards.keys()].filter((key) => !assigned.has(key)) : []
     this.#lost ??= new Map(
       [...assigned].filter(
-        ([key, partition]) =>
-          !this.#shards.has(key) &&
-          !emptyOf(image, partition).some(({ brokerId }) => brokerId === this.#broker().id),
+        ([key, partition]) => !this.#shards.has(key) && !this.#countsAsEmpty(partition, image),
       ),
     )
     for (const key of [...strays, ...deletes.map(keyOf)]) this.#leaving.add(key)
@@ -77,7 +75,7 @@ export class LocalShards implements DeltaPublisher {
     })
     for (const partition of assigned.values()) {
       if (partition.role === 'leader') this.get(partition)!.leadershipChanged()
-      this.#yieldIfUnwritten(partition)
+      this.#yieldIfUnwritten(partition, image)
     }
   }
 
@@ -121,15 +119,21 @@ export class LocalShards implements DeltaPublisher {
    * A crash of all servers can leave a new shard with eligible replicas that were never created, and so count as lost. The controller
    * then waits for an operator, because the replica that was created might have data. One that has none says so.
    */
-  #yieldIfUnwritten(partition: LocalPartition): void {
+  #yieldIfUnwritten(partition: LocalPartition, image: LocalChanges['image']): void {
     const { leader, isr, eligibleLeaderReplicas } = partition
     const key = keyOf(partition)
     if (leader !== -1 || isr.length + eligibleLeaderReplicas.length > 0) return void this.#yielded.delete(key)
     const { head, isInDoubt } = this.#shards.get(key)!.replica.stored
     if (sequenceOf(head.position) > 0 || isInDoubt || this.#yielded.has(key)) return
+    // A report takes the shard from a leader that was elected meanwhile, which must not cause the next report.
+    if (this.#countsAsEmpty(partition, image)) return
     this.#yielded.add(key)
     void this.#broker().suspend(partition, { hasLostData: true })
     this.#broker().resume(partition)
+  }
+
+  #countsAsEmpty(partition: LocalPartition, image: LocalChanges['image']): boolean {
+    return emptyOf(image, partition).some(({ brokerId }) => brokerId === this.#broker().id)
   }
 
   async #open({ topicId, partitionId }: PartitionName): Promise<Shard> {
