@@ -51,8 +51,8 @@ export async function simulate(
   const named = Object.entries(scenarios)[seed % cycle]
   const profile = { ...drawProfile(random), ...(named && { hasBalancer: false, ...named[1].needs }) }
   const { controllers, hasBalancer } = profile
-  const balancer = hasBalancer && { replaceAfterMs: sessionTimeoutMs }
-  const cluster = await TestCluster.open({ seed, controllers, brokers: 0, sessionTimeoutMs, balancer })
+  const settings = { balancer: hasBalancer && { replaceAfterMs: sessionTimeoutMs } }
+  const cluster = await TestCluster.open({ seed, controllers, brokers: 0, sessionTimeoutMs, settings })
   const { clock } = cluster
   const counts: Record<string, number> = {}
   const observer: Observer = {
