@@ -103,7 +103,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       for (let count = 0; count < 100; count++) {
         // The timers also fire while the server stops.
         const begun = sleep(system.cluster.clock, 10 * count)
-        void begun.then(() => machines.running(leader).length > 0 && clients.write(0))
+        void begun.then(() => (machines.running(leader).length > 0 ? clients.write(0) : undefined))
       }
       await run.pass(100)
       const startMs = system.cluster.clock.now()

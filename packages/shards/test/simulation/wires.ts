@@ -55,7 +55,7 @@ export class Wires {
           if (isCutFrom(to)) return Promise.reject(disconnected())
           const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>()
           const abort = (): void => reject(signal!.reason)
-          signal?.addEventListener('abort', abort)
+          signal?.addEventListener('abort', abort, { once: true })
           waiting.add(reject)
           // A request that has left arrives, although its sender has stopped waiting.
           this.#exchange(connection, from, to, frame).then(resolve, reject)
