@@ -26,6 +26,7 @@ t.test(
     cluster.disk(11).hook = (call) =>
       call === 'open' && (wasRecorded = cluster.controller.image.emptyReplicas.size === 1)
     await cluster.start(11, 12)
+    t.strictSame(cluster.codes, ['SHARD_REPLICAS_MISSING'])
     t.ok(wasRecorded, 'the controller knows of the loss before the replica is created')
     await t.rejects(cluster.connect({ timeoutMs: 3_000 }).write(shard, 'c'), { code: 'SHARD_UNAVAILABLE' })
     await cluster.start(13)
@@ -167,4 +168,40 @@ t.test('a wiped machine is filled again, and a deleted topic leaves every disk',
   await cluster.createTopic('marks', [[12, 13]])
   t.equal(await cluster.client.write(shard, 'a'), 1, 'the client finds the new topic of that name')
   t.equal(cluster.metrics.get('shard_recent_bytes 11'), 0)
+})
+
+for (const fault of ['throws', 'hangs'])
+  t.test(`an open or a removal that ${fault} holds up only its own replica`, async (t) => {
+    const cluster = await Cluster.open(t, { assignments: [] })
+    const repaired = Promise.withResolvers<void>()
+    cluster.disk(11).hook = (call, key) => {
+      if (!(call === 'open' && key.endsWith('-1')) && call !== 'remove') return undefined
+      return fault === 'hangs' ? repaired.promise : Promise.reject(new Error('EMFILE'))
+    }
+    t.teardown(repaired.resolve)
+    await cluster.createTopic('gone', [[11, 12]])
+    await cluster.client.write({ ...shard, topicName: 'gone' }, 'a')
+    await cluster.controller.execute.deleteTopics({ topics: [{ name: 'gone' }] })
+    await cluster.createTopic('marks', [
+      [11, 12, 13],
+      [11, 12, 13],
+    ])
+    for (const partitionId of [0, 1]) t.equal(await cluster.client.write({ ...shard, partitionId }, 'a'), 1)
+    t.ok(cluster.codes.includes('SHARD_STORAGE_FAILED'))
+    cluster.disk(11).hook = () => undefined
+    repaired.resolve()
+    await cluster.healed()
+    await until(() => cluster.disk(11).replicas.size === 2)
+    t.strictSame(cluster.contents(1), ['a', 'a', 'a'])
+  })
+
+t.test('a storage that forgets its version gets no write acknowledged', async (t) => {
+  const cluster = await Cluster.open(t, { ids: [11], minimum: 1 })
+  cluster.disk(11).hook = (call) => call === 'applied' && (cluster.stored(11)!.version = undefined)
+  for (const mark of ['a', 'b'])
+    await t.rejects(cluster.client.write(shard, mark), {
+      code: 'SHARD_OUTCOME_UNKNOWN',
+      message: /does not return the bytes/,
+    })
+  t.strictSame(cluster.codes, ['SHARD_STORAGE_MISMATCH'])
 })

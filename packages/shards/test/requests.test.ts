@@ -175,3 +175,22 @@ t.test('a shard that is stuck takes only its share of the memory, and its caller
   t.equal(await cluster.connect({ timeoutMs: 100 }).write({ ...shard, partitionId: 1 }, 'a'), 1)
   t.equal(new Set(await Promise.all(writes)).size, 60)
 })
+
+t.test('callers leave a silent leader soon after the election, also those that give up early', async (t) => {
+  const cluster = await Cluster.open(t)
+  const hasty = cluster.connect()
+  for (const client of [cluster.client, hasty]) await client.write(shard, 'a')
+  cluster.network.partition(['server-11', 'observer-11'], ['client', 'controller', 'server-12', 'server-13'])
+  const startMs = performance.now()
+  const patient = codeOf(cluster.client.write(shard, 'b'))
+  await until(async () => (await codeOf(hasty.write(shard, 'c', { signal: timeoutOf(300) }))) === 'ok')
+  t.ok(performance.now() - startMs < 4_000)
+  t.equal(await patient, 'SHARD_OUTCOME_UNKNOWN')
+  t.ok(performance.now() - startMs < 8_000)
+})
+
+function timeoutOf(delayMs: number) {
+  const controller = new AbortController()
+  setTimeout(() => controller.abort(), delayMs)
+  return controller.signal
+}

@@ -68,8 +68,12 @@ export class Calls {
       try {
         const request = { ...body, ...route.shard } as Request
         const pending = leader.request(api, request, { timeoutMs, ...(signal && { signal }) })
-        return { response: await this.#watched(pending, route, isRepeatable && !fixed), route }
+        // Only a deposed leader knows the outcome of its write, and only it can continue its export.
+        const maxChecks = fixed ? Infinity : isRepeatable ? 1 : 3
+        return { response: await this.#watched(pending, route, maxChecks), route }
       } catch (cause) {
+        // Callers that give up early would otherwise stay with a silent leader.
+        if (signal?.aborted === true) routes.check(route)
         signal?.throwIfAborted()
         const code = errorCode(cause)
         if (code !== 'SHARD_BUSY' && (code === 'SHARD_OUTCOME_UNKNOWN' || finalOf(cause) === undefined))
@@ -123,12 +127,13 @@ export class Calls {
     return result
   }
 
-  /** A write keeps waiting for a deposed leader, which alone knows its outcome. Later requests take the new route. */
-  async #watched<Response>(pending: Promise<Response>, route: Route, mayLeave: boolean): Promise<Response> {
-    for (;;) {
+  /** Gives up on a leader that has been deposed, and has not responded for `maxChecks` since. Later requests take the new route. */
+  async #watched<Response>(pending: Promise<Response>, route: Route, maxChecks: number): Promise<Response> {
+    for (let checks = 0; ;) {
       const response = await within(this.#ports.clock, patienceMs, pending, late)
       if (response !== late) return response
-      if (mayLeave && route.hasMoved) throw new ShardError('SHARD_UNAVAILABLE', 'the leader has changed')
+      if (route.hasMoved && ++checks >= maxChecks)
+        throw new Error('the leader has been replaced, and has not responded')
       this.#ports.routes.check(route)
     }
   }

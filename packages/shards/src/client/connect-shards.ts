@@ -125,7 +125,7 @@ export function connectShards<Change = unknown, Result = unknown, Query = unknow
     logger,
     ...(credentials && { credentials }),
   })
-  const routes = new Routes(connections, peers)
+  const routes = new Routes(connections, peers, random)
   const callPorts = { connections, routes, timeoutMs, clock, random, logger }
   const calls = new Calls(callPorts)
   const ports = { ...callPorts, calls, pieceBytes }

@@ -1,4 +1,4 @@
-import { errorCode } from '@quorate/base'
+import { errorCode, type Random } from '@quorate/base'
 import type { Address, ResponseOf } from '@quorate/transport'
 import { ShardError } from '../errors.ts'
 import { locateApi, type ShardAddress } from '../protocol/client-apis.ts'
@@ -35,9 +35,10 @@ export class Routes {
   readonly #named = new Map<number, Address>()
   readonly #routes = new Map<string, Route | Promise<Route>>()
   /** Chooses the server to ask. */
-  #turn = 0
+  #turn: number
 
-  constructor(connections: Connections, peers: readonly Address[]) {
+  constructor(connections: Connections, peers: readonly Address[], random: Random) {
+    this.#turn = Math.floor(random() * peers.length)
     this.#connections = connections
     this.#peers = peers
   }

@@ -2,7 +2,7 @@ import type { Logger } from '@quorate/base'
 import { errorMessage } from '@quorate/broker/internal'
 import { unpackValue } from '@quorate/store/internal'
 import { ShardError } from '../errors.ts'
-import { isSame } from '../format/position.ts'
+import { emptyPosition, isSame } from '../format/position.ts'
 import { decodeVersion, emptyHead, type Head, headOf, type Version } from '../format/version.ts'
 import type { ShardMetrics } from '../metrics.ts'
 import type { ShardReplica } from '../storage.ts'
@@ -29,6 +29,7 @@ export class StoredReplica {
   /** The storage has thrown and yet changed, so `head` is the last state that is known. A snapshot repairs it. */
   isInDoubt = false
   readonly #ports: StoragePorts
+  #keepsVersions = false
 
   constructor(key: string, data: ShardReplica, ports: StoragePorts) {
     this.data = data
@@ -73,23 +74,27 @@ export class StoredReplica {
   }
 
   /** Runs a call that takes the storage to `head`. After an error, only the storage knows whether it has changed. */
-  async change<Result>(method: string, head: Head, action: () => Result): Promise<Awaited<Result>> {
-    try {
-      const result = await this.call(method, action)
-      this.head = headOf(head)
-      this.isInDoubt = false
-      return result
-    } catch (error) {
-      const isUnchanged = await this.version().then(
-        (stored) => isSame((stored ?? emptyHead('')).position, this.head.position),
-        () => false,
-      )
-      if (!isUnchanged) {
-        this.isInDoubt = true
-        this.#ports.onDoubt(this.head.key)
-      }
+  async change<Result>(
+    method: 'apply' | 'commit',
+    head: Head,
+    action: () => Result,
+  ): Promise<Awaited<Result>> {
+    const result = await this.call(method, action).catch(async (error: unknown) => {
+      if (!(await this.#hasStored(this.head))) this.#doubt()
+      throw error
+    })
+    // A storage that forgets its version would work until a restart, and then make different replicas look equal.
+    if ((method === 'commit' || !this.#keepsVersions) && !(await this.#hasStored(head))) {
+      const message = `version() of ${head.key} does not return the bytes that ${method} has received`
+      const error = new ShardError('SHARD_STORAGE_MISMATCH', message)
+      this.#ports.report(error)
+      this.#doubt()
       throw error
     }
+    this.#keepsVersions = true
+    this.head = headOf(head)
+    this.isInDoubt = false
+    return result
   }
 
   /** @throws SHARD_STORAGE_FAILED, which it also reports */
@@ -105,6 +110,18 @@ export class StoredReplica {
     const error = new ShardError('SHARD_REVISION_UNSUPPORTED', message)
     report(error)
     throw error
+  }
+
+  #hasStored({ position }: Head): Promise<boolean> {
+    return this.version().then(
+      (stored) => isSame(stored?.position ?? emptyPosition, position),
+      () => false,
+    )
+  }
+
+  #doubt(): void {
+    this.isInDoubt = true
+    this.#ports.onDoubt(this.head.key)
   }
 }
 

@@ -1,39 +1,37 @@
-import { afterOthers } from '@quorate/base'
-import type { Broker, DeltaPublisher, LocalChanges, LocalPartition } from '@quorate/broker'
+import { afterOthers, type Random } from '@quorate/base'
+import type { Broker } from '@quorate/broker'
 import { forEach, type PartitionName } from '@quorate/broker/internal'
-import { emptyOf } from '@quorate/controller/internal'
 import { ShardError } from '../errors.ts'
 import { keyOf, partitionOfKey } from '../format/keys.ts'
-import { sequenceOf } from '../format/position.ts'
 import type { LeaderPorts } from '../leader/leader-ports.ts'
 import { Shard } from '../leader/shard.ts'
 import { Replica } from '../replica/replica.ts'
 import { callStorage } from '../replica/stored-replica.ts'
 import type { ShardStorage } from '../storage.ts'
+import { StorageTasks } from './storage-tasks.ts'
 
 /** The calls of the storage that open or remove replicas at once. */
 const atOnce = 32
-/** The lost replicas in one request to the controller. */
-const lossesInBatch = 1_000
 
-/** Opens and removes the replicas of a server as the metadata assigns them. */
-export class LocalShards implements DeltaPublisher {
-  readonly name = 'replicas of the shards'
+/** The open replicas of a server. */
+export class LocalShards {
   readonly #storage: ShardStorage
   readonly #ports: LeaderPorts
   readonly #broker: () => Broker
+  readonly #tasks: StorageTasks
   readonly #shards = new Map<string, Shard>()
-  /** The replicas that were missing at the start, until they are open again. Undefined before the first image. */
-  #lost: Map<string, LocalPartition> | undefined
-  /** The replicas to remove. A failed removal leaves one closed, so it is repeated even if the replica has been assigned again. */
-  readonly #leaving = new Set<string>()
-  /** See `#yieldIfUnwritten`. */
-  readonly #yielded = new Set<string>()
+  /** The replicas that are wanted, and not open yet. */
+  readonly #opening = new Map<string, { isSuspended: boolean }>()
 
-  constructor(storage: ShardStorage, ports: LeaderPorts, broker: () => Broker) {
+  constructor(storage: ShardStorage, ports: LeaderPorts, random: Random, broker: () => Broker) {
     this.#storage = storage
     this.#ports = ports
     this.#broker = broker
+    this.#tasks = new StorageTasks({ ...ports, random })
+  }
+
+  get keys(): string[] {
+    return [...this.#shards.keys(), ...this.#opening.keys()]
   }
 
   get(partition: PartitionName): Shard | undefined {
@@ -53,30 +51,53 @@ export class LocalShards implements DeltaPublisher {
         'SHARD_STORAGE_MISMATCH',
         `the storage has ${partitions.length} replicas, but \`path\` has no label; use the path that belongs to this storage, or empty the storage`,
       )
-    await forEach(partitions, atOnce, (partition) => this.#open(partition))
+    await forEach(partitions, atOnce, async (partition) => {
+      this.#shards.set(keyOf(partition), await this.#load(partition))
+      await afterOthers()
+    })
   }
 
-  async publish(changes: LocalChanges, { signal }: { readonly signal: AbortSignal }): Promise<void> {
-    const { reset, deletes, leaders, followers, isrChanges, image } = changes
-    const assigned = new Map([...leaders, ...followers, ...isrChanges].map((one) => [keyOf(one), one]))
-    const strays = reset ? [...this.#shards.keys()].filter((key) => !assigned.has(key)) : []
-    this.#lost ??= new Map(
-      [...assigned].filter(
-        ([key, partition]) => !this.#shards.has(key) && !this.#countsAsEmpty(partition, image),
-      ),
-    )
-    for (const key of [...strays, ...deletes.map(keyOf)]) this.#leaving.add(key)
-    await forEach(this.#leaving, atOnce, (key) => this.#remove(key))
-    await this.#replaceLost(this.#lost, signal)
-    const missing = [...assigned.values()].filter((partition) => this.get(partition) === undefined)
-    await forEach(missing, atOnce, async (partition) => {
+  /**
+   * Resolves when each replica is open, or suspended until it is.
+   *
+   * @param areSuspended - the caller has suspended them, and this resumes them
+   */
+  open(partitions: readonly PartitionName[], signal: AbortSignal, areSuspended = false): Promise<void> {
+    const missing = partitions.filter((one) => this.get(one) === undefined && !this.#opening.has(keyOf(one)))
+    return forEach(missing, atOnce, async (partition) => {
       signal.throwIfAborted()
-      await this.#open(partition)
+      const key = keyOf(partition)
+      const opening = { isSuspended: areSuspended }
+      const isWanted = (): boolean => this.#opening.get(key) === opening
+      const attempt = async (): Promise<void> => {
+        if (!isWanted()) return
+        const shard = await this.#load(partition)
+        if (!isWanted()) return shard.replica.close()
+        this.#opening.delete(key)
+        this.#shards.set(key, shard)
+        if (opening.isSuspended) this.#broker().resume(partition)
+      }
+      this.#opening.set(key, opening)
+      await this.#tasks.add({ key, name: 'open', attempt })()
+      if (!isWanted()) return
+      opening.isSuspended = true
+      void this.#broker().suspend(partition)
     })
-    for (const partition of assigned.values()) {
-      if (partition.role === 'leader') this.get(partition)!.leadershipChanged()
-      this.#yieldIfUnwritten(partition, image)
-    }
+  }
+
+  /** Closes and deletes replicas in the background. */
+  remove(keys: readonly string[]): void {
+    const starts = keys.map((key) => {
+      const shard = this.#shards.get(key)
+      this.#shards.delete(key)
+      this.#opening.delete(key)
+      const attempt = async (): Promise<void> => {
+        await shard?.replica.close()
+        await callStorage(this.#ports, `remove of ${key}`, () => this.#storage.remove(key))
+      }
+      return this.#tasks.add({ key, name: 'remove', attempt })
+    })
+    void forEach(starts, atOnce, (start) => start())
   }
 
   /** Resolves when no request waits. */
@@ -84,59 +105,13 @@ export class LocalShards implements DeltaPublisher {
     await Promise.all(Array.from(this.#shards.values(), (shard) => shard.idle()))
   }
 
-  close(): Promise<void> {
-    return forEach(this.#shards.values(), atOnce, ({ replica }) => replica.close())
+  async close(): Promise<void> {
+    this.#opening.clear()
+    await this.#tasks.close()
+    await forEach(this.#shards.values(), atOnce, ({ replica }) => replica.close())
   }
 
-  /** Once `open` has created a replica, nothing on this disk shows that it was lost. So the controller must know first. */
-  async #replaceLost(lost: Map<string, LocalPartition>, signal: AbortSignal): Promise<void> {
-    const broker = this.#broker()
-    if (lost.size > 0)
-      this.#ports.logger.info(
-        { count: lost.size },
-        `the storage lacks ${lost.size} assigned replicas, which count as lost`,
-      )
-    const all = [...lost.values()]
-    for (let from = 0; from < all.length; from += lossesInBatch) {
-      const batch = all.slice(from, from + lossesInBatch)
-      await Promise.all(batch.map((partition) => broker.suspend(partition, { hasLostData: true, signal })))
-      await forEach(batch, atOnce, async (partition) => {
-        const { replica } = await this.#open(partition)
-        broker.resume(partition)
-        lost.delete(keyOf(partition))
-        if (sequenceOf(replica.position) > 0)
-          this.#ports.report(
-            new ShardError(
-              'SHARD_STORAGE_MISMATCH',
-              `list() lacks ${keyOf(partition)}, although open() finds its data`,
-            ),
-          )
-      })
-    }
-  }
-
-  /**
-   * A crash of all servers can leave a new shard with eligible replicas that were never created, and so count as lost. The controller
-   * then waits for an operator, because the replica that was created might have data. One that has none says so.
-   */
-  #yieldIfUnwritten(partition: LocalPartition, image: LocalChanges['image']): void {
-    const { leader, isr, eligibleLeaderReplicas } = partition
-    const key = keyOf(partition)
-    if (leader !== -1 || isr.length + eligibleLeaderReplicas.length > 0) return void this.#yielded.delete(key)
-    const { head, isInDoubt } = this.#shards.get(key)!.replica.stored
-    if (sequenceOf(head.position) > 0 || isInDoubt || this.#yielded.has(key)) return
-    // A report takes the shard from a leader that was elected meanwhile, which must not cause the next report.
-    if (this.#countsAsEmpty(partition, image)) return
-    this.#yielded.add(key)
-    void this.#broker().suspend(partition, { hasLostData: true })
-    this.#broker().resume(partition)
-  }
-
-  #countsAsEmpty(partition: LocalPartition, image: LocalChanges['image']): boolean {
-    return emptyOf(image, partition).some(({ brokerId }) => brokerId === this.#broker().id)
-  }
-
-  async #open({ topicId, partitionId }: PartitionName): Promise<Shard> {
+  async #load({ topicId, partitionId }: PartitionName): Promise<Shard> {
     const partition = { topicId, partitionId }
     const key = keyOf(partition)
     const data = await callStorage(this.#ports, `open of ${key}`, () => this.#storage.open(key))
@@ -144,23 +119,9 @@ export class LocalShards implements DeltaPublisher {
     await replica.stored.load().catch(async (error: unknown) => {
       // Its own error has been reported.
       await replica.close().catch(() => undefined)
+      if (error instanceof ShardError && error.code === 'SHARD_STORAGE_MISMATCH') this.#ports.report(error)
       throw error
     })
-    const shard = new Shard(replica, partition, this.#ports)
-    this.#shards.set(key, shard)
-    // A synchronous storage would otherwise keep the server from sending its heartbeats.
-    await afterOthers()
-    return shard
-  }
-
-  async #remove(key: string): Promise<void> {
-    const shard = this.#shards.get(key)
-    this.#lost!.delete(key)
-    this.#yielded.delete(key)
-    await shard?.replica.close()
-    await callStorage(this.#ports, `remove of ${key}`, () => this.#storage.remove(key))
-    this.#shards.delete(key)
-    this.#leaving.delete(key)
-    await afterOthers()
+    return new Shard(replica, partition, this.#ports)
   }
 }

@@ -10,6 +10,7 @@ import type { LeaderPorts } from '../leader/leader-ports.ts'
 import { type Limits, limitsOf } from '../limits.ts'
 import { Connections } from '../protocol/connections.ts'
 import { RecentGroups } from '../replica/recent-groups.ts'
+import { Assignments } from './assignments.ts'
 import { clientHandlers } from './client-handlers.ts'
 import { type Disk, openDisk } from './disk.ts'
 import { LocalShards } from './local-shards.ts'
@@ -114,7 +115,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
       server!.broker.resume(partitionOfKey(key)!)
     },
   }
-  const shards = new LocalShards(options.storage, ports, () => server!.broker)
+  const shards = new LocalShards(options.storage, ports, random, () => server!.broker)
   const parts = closers()
   try {
     const disk = parts.add(await diskAt(options.path))
@@ -143,7 +144,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
       maxCopiesPerFollower: options.maxCopiesPerFollower,
       endPoints: [{ name: 'SHARDS', ...endPointOfAddress(options.advertised ?? listener.address) }],
       label: { read: () => disk.label, write: (label) => disk.writeLabel(label) },
-      publishers: [shards, ...(others.publishers ?? [])],
+      publishers: [new Assignments(shards, () => server!.broker, logger), ...(others.publishers ?? [])],
       copy: (follower, pauseWrites) => shards.get(follower)!.copies.copy(follower, pauseWrites),
     }))
     warnIfLessSecured(options, logger)

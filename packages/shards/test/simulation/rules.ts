@@ -35,7 +35,7 @@ export const rules: Readonly<Record<string, readonly Edit[]>> = {
     [source('replica/snapshots'), 'order < 0 || (order === 0 && !isInDoubt)', 'false'],
   ],
   'rule 8: a missing replica is lost': [
-    [source('server/local-shards'), 'broker.suspend(partition, { hasLostData: true, signal })', 'undefined'],
+    [source('server/assignments'), 'broker.suspend(partition, { hasLostData: true, signal })', 'undefined'],
   ],
   'rule 9: a copy retains its groups': [[copy, 'replica.stored.history.pin()', 'undefined']],
   'rule 10: an error after a change is an unknown outcome': [
