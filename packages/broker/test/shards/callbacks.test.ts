@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { raceSignal, sleep } from '@quorate/base'
 import t, { type Test } from 'tap'
 import type { DeltaPublisher } from '../../src/index.ts'
@@ -22,7 +23,10 @@ async function open(t: Test) {
       apply: () => undefined,
       async send({ brokerId, token }) {
         if (brokerId !== 13) return
-        const ended = system.servers.get(13)!.accept(token, (_, { signal }) => apply(signal))
+        const ended = system.servers.get(13)!.accept(token, ({ signal }, ...more) => {
+          assert.deepEqual(more, [], 'a second argument would replace a default parameter')
+          return apply(signal)
+        })
         accepted.resolve(ended.catch((error: unknown) => error))
         await ended
       },
