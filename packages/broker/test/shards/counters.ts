@@ -9,8 +9,6 @@ import {
 import { type ClusterOptions, TestCluster } from '../support/cluster.ts'
 import { sessionTimeoutMs, ShardedSystem } from './sharded-system.ts'
 
-export { sessionTimeoutMs }
-
 /** A counter is a text with one character for each increment, so that a lost or repeated one shows. */
 interface Disk {
   label?: DiskLabel

@@ -12,7 +12,7 @@ import type { Profile } from './profile.ts'
 import { type DiskFaults, SimulatedStorage } from './storage.ts'
 import { Wires } from './wires.ts'
 
-export const maxLagMs = 600
+const maxLagMs = 600
 
 export interface Disk {
   label?: DiskLabel
