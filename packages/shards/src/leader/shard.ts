@@ -17,6 +17,8 @@ export class Shard {
   readonly #ports: LeaderPorts
   readonly #queue: RequestQueue
   #running: Promise<void> | undefined
+  /** The shard server runs the pieces in order. */
+  #lastImport: Promise<unknown> | undefined
   /** After an adoption, followers that count as equal are behind until a round has succeeded. */
   #needsRound = false
   #isWoken = false
@@ -61,7 +63,9 @@ export class Shard {
   }
 
   import(piece: Omit<StepRequest<'put'>, 'importedIn'>): Promise<void> {
-    return importPiece(this.replica, this.partition, piece, this.#ports)
+    const imported = importPiece(this.replica, this.partition, piece, this.#ports)
+    this.#lastImport = Promise.allSettled([imported])
+    return imported
   }
 
   /** This server has been elected, or the ISR that it leads has changed. A round that was refused may succeed now. */
@@ -72,7 +76,7 @@ export class Shard {
 
   /** Resolves when no request waits. */
   async idle(): Promise<void> {
-    await this.#running
+    await Promise.all([this.#running, this.#lastImport])
   }
 
   #request(...request: Parameters<RequestQueue['add']>): ReturnType<RequestQueue['add']> {

@@ -61,7 +61,7 @@ export interface ServeShardsOptions<
   readonly metrics?: ShardMetrics
 }
 
-export const transportCheck = refined(
+const transportCheck = refined(
   withMethods<Transport>('listen', 'connect'),
   ({ maxFrameBytes = Infinity }) => maxFrameBytes >= 256 * 1_024,
   'must allow frames of 256 KiB',
