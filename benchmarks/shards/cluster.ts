@@ -39,7 +39,7 @@ export async function startShard({
   const transport = tcp()
   const client = stack.use(
     connectShards({
-      peers: [...direct.keys()],
+      servers: [...direct.keys()],
       // Like etcd's, this client bypasses the proxy.
       transport: {
         ...transport,

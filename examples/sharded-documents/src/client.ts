@@ -3,10 +3,10 @@ import { connectShards } from '@quorate/shards'
 import type { Answer, Change, Query } from './documents.ts'
 
 const [verb = '', topicName = '', id = '', text = ''] = process.argv.slice(2)
-const peers = (process.env['SERVERS'] ?? '127.0.0.1:8011,127.0.0.1:8012,127.0.0.1:8013').split(',')
+const servers = (process.env['SERVERS'] ?? '127.0.0.1:8011,127.0.0.1:8012,127.0.0.1:8013').split(',')
 
-await using client = connectShards<Change, void, Query, Answer>({ peers })
-const shard = { topicName, partitionId: crc32(id) % (await client.count(topicName)) }
+await using client = connectShards<Change, void, Query, Answer>({ servers })
+const shard = { topicName, partitionId: crc32(id) % (await client.shardCount(topicName)) }
 if (verb === 'get') console.log((await client.read(shard, { id })) ?? 'no such document')
 else if (verb === 'put' || verb === 'delete')
   await client.write(shard, { id, text: verb === 'put' ? text : null })

@@ -45,7 +45,7 @@ export async function openCluster(cwd: string, voters: readonly number[], stack:
   await Promise.all([...voters, 11, 12, 13].map(start))
   const peers = Object.fromEntries(controllers.map((address, index) => [index + 1, address]))
   const store = stack.use(await openStore(metadata, { peers, logger: silentLogger }))
-  const client = stack.use(connectShards<Change, void, Query, Answer>({ peers: servers }))
+  const client = stack.use(connectShards<Change, void, Query, Answer>({ servers }))
   await store.execute.alterBalancer({ topics: ['books', 'many'].map((name) => ({ name, exempt: true })) })
   await store.execute.createIndex({ name: 'books', shards: 1, replicas: 3 })
   await store.barrier()

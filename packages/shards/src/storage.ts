@@ -6,9 +6,14 @@
 export interface ShardStorage<Change = unknown, Result = unknown, Query = unknown, Answer = unknown> {
   /** The key of every replica that `open` has created, also of an empty one. Keys of another form are ignored. */
   list(): readonly string[] | Promise<readonly string[]>
-  /** Opens a replica. It creates a missing one, durably. */
+  /**
+   * Opens a replica. It creates a missing one, durably.
+   *
+   * @param partition - names it for `broker.suspend`. At the start, the store may not know its topic yet
+   */
   open(
     key: string,
+    partition: { readonly topicId: string; readonly partitionId: number },
   ): ShardReplica<Change, Result, Query, Answer> | Promise<ShardReplica<Change, Result, Query, Answer>>
   /** Deletes a replica that is closed or missing. After a crash, the replica must be whole or gone. */
   remove(key: string): unknown

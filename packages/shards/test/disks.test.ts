@@ -205,3 +205,11 @@ t.test('a storage that forgets its version gets no write acknowledged', async (t
     })
   t.strictSame(cluster.codes, ['SHARD_STORAGE_MISMATCH'])
 })
+
+t.test('an error of version() does not fail a write that the storage has confirmed', async (t) => {
+  const cluster = await Cluster.open(t, { ids: [11], minimum: 1 })
+  await cluster.healed()
+  cluster.disk(11).failsVersion = true
+  t.equal(await cluster.client.write(shard, 'a'), 1)
+  t.strictSame(cluster.codes, ['SHARD_STORAGE_FAILED'])
+})

@@ -23,7 +23,7 @@ t.test('concurrent writes share groups, and each gets its own result on equal re
   t.strictSame(cluster.contents(), Array(3).fill(read.join(' ')))
   t.ok(cluster.metrics.get('shard_groups')! <= 9)
   t.strictSame([cluster.metrics.get('shard_writes'), cluster.metrics.get('shard_reads')], [200, 1])
-  t.equal(await cluster.client.count('marks'), 1)
+  t.equal(await cluster.client.shardCount('marks'), 1)
   t.strictSame(cluster.warnings, [])
 })
 
@@ -45,7 +45,7 @@ t.test('bad input gets its own error, and the writes beside it succeed', async (
     client.write(shard, 'x'.repeat(240_000)),
     client.read(shard, 1 as never),
     client.write({ ...shard, partitionId: 1 }, 'a'),
-    client.count('other'),
+    client.shardCount('other'),
   ]
   t.strictSame(await Promise.all(calls.map(codeOf)), [
     'ok',

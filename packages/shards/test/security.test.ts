@@ -1,5 +1,6 @@
 // Virtual time.
 import { silentLogger, systemClock, systemRandom } from '@quorate/base'
+import { tlsTraits } from '@quorate/base/internal'
 import { openStore } from '@quorate/store'
 import { type Api, rpcClient, scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
 import t from 'tap'
@@ -36,7 +37,7 @@ t.test('each request needs its right, and no right of a client allows replicatio
   t.strictSame([await reader!.read(shard, null), cluster.contents()], [['a'], ['a', 'a']])
   await t.rejects(reader!.write(shard, 'b'), denied)
   await t.rejects(reader!.import(shard, await Array.fromAsync(reader!.export(shard))), denied)
-  await t.rejects(writer!.count('other'), denied, 'also of a topic that does not exist')
+  await t.rejects(writer!.shardCount('other'), denied, 'also of a topic that does not exist')
   for (const client of [cluster.client, cluster.connect(login('writer', 'wrong'))])
     await t.rejects(client.read(shard, null), denied)
 
@@ -66,5 +67,35 @@ t.test('a server warns if it is less secured than its store, and refuses half of
   t.strictSame(cluster.codes, ['SHARD_LISTENER_OPEN'])
   for (const half of [{ authentication }, { authorization: secured.authorization }])
     await t.rejects(cluster.launch(14, half), /need each other/)
+  await t.rejects(cluster.launch(14, { listen: '0.0.0.0:1' }), /advertised must give/)
   await t.rejects(cluster.launch(14, { tls: {} } as never), /tls is unknown/)
+})
+
+t.test('a server warns if it lacks the TLS of its store, or admits every client of that TLS', async (t) => {
+  const cluster = await Cluster.open(t, { ids: [], assignments: [] })
+  const withTls = (requiresCertificate: boolean) =>
+    Object.assign(cluster.network.transport('other'), { [tlsTraits]: { requiresCertificate } })
+  const cases = [
+    [true, true, 0],
+    [true, false, 1],
+    [false, false, 1],
+    [false, undefined, 1],
+  ] as const
+  for (const [index, [ofStore, ofServer, count]] of cases.entries()) {
+    await using store = await openStore(metadata, {
+      peers: { 1: 'controller:1' },
+      transport: withTls(ofStore),
+      logger: silentLogger,
+    })
+    const own =
+      ofServer === undefined
+        ? { transport: undefined as never, listen: '127.0.0.1:0' }
+        : { transport: withTls(ofServer) }
+    await cluster.launch(11 + index, { store, ...own })
+    t.strictSame(
+      cluster.warnings.splice(0).map(({ code }) => code),
+      Array(count).fill('SHARD_LISTENER_OPEN'),
+    )
+    await cluster.stop(11 + index)
+  }
 })

@@ -1,5 +1,4 @@
 import { randomId } from '@quorate/base'
-import { ShardError } from '../errors.ts'
 import { type Chunks, type Piece, PieceReader, SnapshotDecoder } from '../format/snapshot-stream.ts'
 import { endExportApi, exportApi, importApi } from '../protocol/client-apis.ts'
 import { Pace } from '../protocol/pace.ts'
@@ -51,13 +50,13 @@ export async function* exportShard(
 
 export async function importShard(
   name: ShardName,
-  source: Chunks,
+  source: Chunks | Uint8Array,
   { signal }: ShardCallOptions,
   { calls, clock, random, pieceBytes }: BackupPorts,
 ): Promise<void> {
   const stream = randomId(random)
   const pace = new Pace(clock, pieceBytes)
-  const reader = new PieceReader(bytesOf(source))
+  const reader = new PieceReader(bytesOf(source instanceof Uint8Array ? [source] : source))
   try {
     for (let index = 0, isLast = false; !isLast; index++) {
       const sent = await pace.next(async (maxBytes) => {
@@ -80,10 +79,7 @@ export async function importShard(
 async function* bytesOf(source: Chunks): AsyncGenerator<Uint8Array> {
   for await (const bytes of source) {
     if (!(bytes instanceof Uint8Array))
-      throw new ShardError(
-        'SHARD_SNAPSHOT_INVALID',
-        'the source must yield bytes; read a file without an encoding',
-      )
+      throw new TypeError('import: the source must be bytes, or a stream of them without an encoding')
     yield bytes
   }
 }

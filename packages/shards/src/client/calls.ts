@@ -63,7 +63,7 @@ export class Calls {
     return this.retry(signal, async (deadlineMs) => {
       const found = fixed ?? routes.to(name)
       const route = 'shard' in found ? found : await this.until(deadlineMs, found, signal)
-      const timeoutMs = Math.max(1, deadlineMs - clock.now())
+      const timeoutMs = Math.max(1, Math.ceil(deadlineMs - clock.now()))
       const leader = connections.to(route.address)
       try {
         const request = { ...body, ...route.shard } as Request

@@ -28,7 +28,7 @@ import { Routes, type ShardName } from './routes.ts'
 /** Options of {@link connectShards}. */
 export interface ConnectShardsOptions {
   /** The addresses of some shard servers. They name the leaders, which the client must also reach. */
-  readonly peers: readonly Address[]
+  readonly servers: readonly Address[]
   /** @default TCP */
   readonly transport?: Transport
   /** The client's login, such as `scramLogin`. @default anonymous, or the subject of its certificate */
@@ -70,7 +70,7 @@ export interface ShardClient<
    */
   read(shard: ShardName, query: Query, options?: ShardCallOptions): Promise<Answer>
   /** The number of a topic's shards. Each call asks a server. */
-  count(topicName: string, options?: ShardCallOptions): Promise<number>
+  shardCount(topicName: string, options?: ShardCallOptions): Promise<number>
   /**
    * Yields the bytes of a snapshot that has every write that was acknowledged before the iteration began. Writes continue meanwhile.
    * The server drops an export that is not read for a minute.
@@ -81,13 +81,13 @@ export interface ShardClient<
   /**
    * Installs an export on all replicas of a shard that has never been written, as one write. The shard may be in another cluster.
    *
-   * @param source - the bytes of `export`, in chunks of any size
+   * @param source - the bytes of `export`, whole or in chunks of any size. It may be the export of any partition
    * @throws SHARD_NOT_EMPTY, SHARD_SNAPSHOT_INVALID, SHARD_REVISION_UNSUPPORTED, SHARD_TRANSFER_LOST, SHARD_STORAGE_FAILED or the
    *   source's error, and nothing is written; SHARD_OUTCOME_UNKNOWN or the signal's reason, and all of it may survive
    */
   import(
     shard: ShardName,
-    source: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+    source: Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
     options?: ShardCallOptions,
   ): Promise<void>
   /** Closes the connections. Pending calls reject with SHARD_CLOSED or SHARD_OUTCOME_UNKNOWN. Idempotent. */
@@ -95,7 +95,7 @@ export interface ShardClient<
 }
 
 const optionsCheck = onlyFields({
-  peers: list(text(4_096), { min: 1, max: 1_024 }),
+  servers: list(text(4_096), { min: 1, max: 1_024 }),
   timeoutMs: withDefault(number({ above: 0, max: 2 ** 31 - 1 }), 30_000),
   logger: loggerOption,
   ...portChecks,
@@ -111,7 +111,7 @@ const nameCheck = fields({ topicName: text(249), partitionId: integer(0) })
 export function connectShards<Change = unknown, Result = unknown, Query = unknown, Answer = unknown>(
   options: ConnectShardsOptions,
 ): ShardClient<Change, Result, Query, Answer> {
-  const { peers, timeoutMs, credentials, clock, random, logger, ...rest } = checkedOptions(
+  const { servers, timeoutMs, credentials, clock, random, logger, ...rest } = checkedOptions(
     'connectShards',
     optionsCheck,
     options,
@@ -125,7 +125,7 @@ export function connectShards<Change = unknown, Result = unknown, Query = unknow
     logger,
     ...(credentials && { credentials }),
   })
-  const routes = new Routes(connections, peers, random)
+  const routes = new Routes(connections, servers, random)
   const callPorts = { connections, routes, timeoutMs, clock, random, logger }
   const calls = new Calls(callPorts)
   const ports = { ...callPorts, calls, pieceBytes }
@@ -147,8 +147,8 @@ export function connectShards<Change = unknown, Result = unknown, Query = unknow
   return {
     write: (shard, change, how) => call('write', shard, change, how?.signal),
     read: (shard, query, how) => call('read', shard, query, how?.signal),
-    async count(topicName, { signal } = {}) {
-      const name = checkedOptions('count', nameCheck, { topicName, partitionId: 0 })
+    async shardCount(topicName, { signal } = {}) {
+      const name = checkedOptions('shardCount', nameCheck, { topicName, partitionId: 0 })
       return (await calls.retry(signal, (deadlineMs) => calls.until(deadlineMs, routes.locate(name), signal)))
         .count
     },

@@ -30,17 +30,17 @@ const locateTimeoutMs = 2_000
 /** Finds and remembers the leaders of shards. Any server knows them all. */
 export class Routes {
   readonly #connections: Connections
-  readonly #peers: readonly Address[]
-  /** The leaders that servers have named, by id. They stand in for `peers` that have been replaced. */
+  readonly #given: readonly Address[]
+  /** The leaders that servers have named, by id. They stand in for given ones that have been replaced. */
   readonly #named = new Map<number, Address>()
   readonly #routes = new Map<string, Route | Promise<Route>>()
   /** Chooses the server to ask. */
   #turn: number
 
-  constructor(connections: Connections, peers: readonly Address[], random: Random) {
-    this.#turn = Math.floor(random() * peers.length)
+  constructor(connections: Connections, given: readonly Address[], random: Random) {
+    this.#turn = Math.floor(random() * given.length)
     this.#connections = connections
-    this.#peers = peers
+    this.#given = given
   }
 
   to(name: ShardName): Route | Promise<Route> {
@@ -85,7 +85,7 @@ export class Routes {
     { topicName, partitionId }: ShardName,
     avoided?: Address,
   ): Promise<ResponseOf<typeof locateApi>> {
-    const all = [...new Set([...this.#peers, ...this.#named.values()])]
+    const all = [...new Set([...this.#given, ...this.#named.values()])]
     const servers = all.length > 1 ? all.filter((address) => address !== avoided) : all
     for (let turn = this.#turn, left = Math.min(servers.length, maxAsked); ; turn++) {
       try {

@@ -60,7 +60,8 @@ const scenarios: Readonly<Record<string, (subject: Subject) => Promise<void>>> =
   async 'two replicas give the same results, at other times and in other groups'(subject) {
     const first = await subject.open(one)
     const results = await subject.apply(first, subject.changes, versionOf(1))
-    await sleep(systemClock, 5)
+    // SQL's CURRENT_TIMESTAMP has whole seconds.
+    await sleep(systemClock, 1_100)
     const singles: unknown[] = []
     for (const [index, change] of subject.changes.entries()) {
       const version = versionOf(subject.changes.length - index)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { crc32 } from 'node:zlib'
 import { packValue, unpackValue } from '@quorate/store/internal'
+import { partitionOfKey } from '../format/keys.ts'
 import type { ShardReplica, ShardSnapshot, ShardStorage } from '../storage.ts'
 
 /** What a value is after it has been sent, as the server passes and returns it. */
@@ -39,7 +40,7 @@ export class Subject {
   /** Opens a replica, after closing it if it is open. */
   async open(key: string): Promise<ShardReplica> {
     await this.close(key)
-    const replica = await this.storage.open(key)
+    const replica = await this.storage.open(key, partitionOfKey(key)!)
     this.#open.set(key, replica)
     return replica
   }

@@ -1,12 +1,13 @@
 /** Brings one replica to the position of another. Either may be the local one. */
 import { errorCode } from '@quorate/base'
-import { comparePositions, isSame, type Position } from '../format/position.ts'
+import { comparePositions, isSame, type Position, sequenceOf } from '../format/position.ts'
 import { Pace } from '../protocol/pace.ts'
 import type { ReplicaEnd } from '../protocol/replication-apis.ts'
 import type { ReplicaPorts } from '../replica/replica.ts'
 
 /** A slow step continues at its receiver, and its repetition gets its response. Ten minutes of them end the attempt. */
 const maxAttempts = 20
+const gainIntervalMs = 60_000
 /** So few groups are sent while the writes pause. */
 const fewGroups = 8
 
@@ -32,6 +33,7 @@ export class CatchUp {
    * @returns their number, or `undefined` if the source has none that follows the sink's position
    */
   async groups(): Promise<number | undefined> {
+    const checkGain = this.#gainCheck()
     for (let count = 0; ;) {
       const previous = this.at
       const { groups, position } = await this.#pace.next(async (maxBytes) => {
@@ -42,6 +44,7 @@ export class CatchUp {
       count += groups.length
       if (isSame(this.at, position)) return count
       if (comparePositions(this.at, previous) <= 0) return undefined
+      checkGain(sequenceOf(position) - sequenceOf(this.at))
     }
   }
 
@@ -73,6 +76,20 @@ export class CatchUp {
         return taken
       })
       isLast = piece.isLast
+    }
+  }
+
+  /** A sink that is slightly slower than the writes would chase its source for hours, without a sign. */
+  #gainCheck(): (gap: number) => void {
+    const { clock } = this.#ports
+    let before: { readonly gap: number; readonly atMs: number } | undefined
+    return (gap) => {
+      if (before !== undefined && clock.now() - before.atMs < gainIntervalMs) return
+      if (before !== undefined && gap >= before.gap)
+        throw new Error(
+          `the replica is ${gap} groups behind, and applies them more slowly than the writes arrive`,
+        )
+      before = { gap, atMs: clock.now() }
     }
   }
 

@@ -1,4 +1,4 @@
-import type { Logger } from '@quorate/base'
+import { errorCode, type Logger } from '@quorate/base'
 import { errorMessage } from '@quorate/broker/internal'
 import { unpackValue } from '@quorate/store/internal'
 import { ShardError } from '../errors.ts'
@@ -80,18 +80,19 @@ export class StoredReplica {
     action: () => Result,
   ): Promise<Awaited<Result>> {
     const result = await this.call(method, action).catch(async (error: unknown) => {
-      if (!(await this.#hasStored(this.head))) this.#doubt()
+      if ((await this.#hasStored(this.head)) !== true) this.#doubt()
       throw error
     })
     // A storage that forgets its version would work until a restart, and then make different replicas look equal.
-    if ((method === 'commit' || !this.#keepsVersions) && !(await this.#hasStored(head))) {
+    const hasStored = (method === 'apply' && this.#keepsVersions) || (await this.#hasStored(head))
+    if (hasStored === false) {
       const message = `version() of ${head.key} does not return the bytes that ${method} has received`
       const error = new ShardError('SHARD_STORAGE_MISMATCH', message)
       this.#ports.report(error)
       this.#doubt()
       throw error
     }
-    this.#keepsVersions = true
+    this.#keepsVersions = hasStored === true
     this.head = headOf(head)
     this.isInDoubt = false
     return result
@@ -112,10 +113,11 @@ export class StoredReplica {
     throw error
   }
 
-  #hasStored({ position }: Head): Promise<boolean> {
+  /** Undefined if `version` throws. */
+  #hasStored({ position }: Head): Promise<boolean | undefined> {
     return this.version().then(
       (stored) => isSame(stored?.position ?? emptyPosition, position),
-      () => false,
+      (error: unknown) => (errorCode(error) === 'SHARD_STORAGE_FAILED' ? undefined : false),
     )
   }
 

@@ -42,6 +42,8 @@ async function readLabel(file: string): Promise<DiskLabel | undefined> {
   } catch (cause) {
     if (errorCode(cause) === 'ENOENT') return undefined
     if (!isInstance(cause, SyntaxError)) throw cause
-    throw new ShardError('SHARD_STORAGE_MISMATCH', `${file} is not JSON in UTF-8`, { cause })
+    throw new ShardError('SHARD_STORAGE_MISMATCH', `${file} is not JSON in UTF-8: ${cause.message}`, {
+      cause,
+    })
   }
 }

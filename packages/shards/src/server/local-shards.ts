@@ -114,7 +114,9 @@ export class LocalShards {
   async #load({ topicId, partitionId }: PartitionName): Promise<Shard> {
     const partition = { topicId, partitionId }
     const key = keyOf(partition)
-    const data = await callStorage(this.#ports, `open of ${key}`, () => this.#storage.open(key))
+    const data = await callStorage(this.#ports, `open of ${key}`, () =>
+      this.#storage.open(key, { ...partition }),
+    )
     const replica = new Replica(key, data, this.#ports)
     await replica.stored.load().catch(async (error: unknown) => {
       // Its own error has been reported.

@@ -17,6 +17,7 @@ import {
 } from '@quorate/base'
 import type { ShardServerOptions } from '@quorate/broker'
 import type { Controller } from '@quorate/controller'
+import { endPointOfAddress } from '@quorate/controller/internal'
 import type { Address, Authentication, Authorization, LoginCredentials, Transport } from '@quorate/transport'
 import type { z } from 'zod'
 import type { ShardMetrics } from '../metrics.ts'
@@ -42,7 +43,7 @@ export interface ServeShardsOptions<
   readonly maxRevision?: number
   /** The address for clients and for other servers, in the transport's format. */
   readonly listen: Address
-  /** The address at which they reach this server. Set it if `listen` has a wildcard. @default the listener's */
+  /** The address at which they reach this server. It is required if `listen` has a wildcard. @default the listener's */
   readonly advertised?: Address
   /** All servers and clients must state the same `maxFrameBytes`, of 256 KiB or more. @default TCP */
   readonly transport?: Transport
@@ -109,6 +110,10 @@ export interface ParsedOptions extends Checked<typeof optionsCheck> {
 /** @throws TypeError that names every invalid field */
 export function parseOptions(options: object): ParsedOptions {
   const own = checkedOptions('serveShards', optionsCheck, options)
+  if (own.advertised === undefined && ['0.0.0.0', '::'].includes(endPointOfAddress(own.listen).host))
+    throw new TypeError(
+      'serveShards: invalid options: listen has a wildcard, so advertised must give the address of this server',
+    )
   const others = Object.entries(options).filter(([name]) => !(name in ownChecks))
   return { ...own, others: Object.fromEntries(others) as ParsedOptions['others'] }
 }

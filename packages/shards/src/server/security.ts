@@ -51,11 +51,13 @@ export function warnIfLessSecured(
     warn(
       'has no TLS, although its store has; give it `transport: tcp({ tls })`, or `tcp()` if that is on purpose',
     )
-  const isAsStrict =
-    store?.hasLogins !== true &&
-    (store?.requiresCertificate !== true || tlsTraitsOf(transport)?.requiresCertificate === true)
+  // An observer's own listener, if it has one, does not show what its controllers require of it.
+  const requiresCertificate = tlsTraitsOf(transport)?.requiresCertificate
+  const needsCertificate =
+    store?.requiresCertificate === true || (store?.hasTls === true && requiresCertificate === false)
+  const isAsStrict = store?.hasLogins !== true && (!needsCertificate || requiresCertificate === true)
   if (authentication === undefined && !isAsStrict)
     warn(
-      'lets every caller read, write and replicate, although its store does not; give it `authentication` and `authorization`',
+      'lets every caller read, write and replicate, although its store is secured; give it `authentication` and `authorization`',
     )
 }

@@ -51,7 +51,7 @@ export class Clients {
   connect(machines: readonly number[], isCutFrom?: (machine: number) => boolean): Client {
     const { system, random } = this.#run
     const client: Client = connectShards({
-      peers: machines.map((machine) => `broker-${machine}:1`),
+      servers: machines.map((machine) => `broker-${machine}:1`),
       transport: system.wires.transport(`client-${this.#all.length}`, isCutFrom),
       timeoutMs: 3_000,
       clock: system.cluster.clock,

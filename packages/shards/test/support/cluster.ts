@@ -101,9 +101,11 @@ export class Cluster {
   }
 
   connect(more: Partial<ConnectShardsOptions> = {}) {
-    const peers = (this.#options.ids ?? [11, 12, 13]).map((id) => `server-${id}:1`)
+    const servers = (this.#options.ids?.length ? this.#options.ids : [11, 12, 13]).map(
+      (id) => `server-${id}:1`,
+    )
     const client = connectShards<string, number, null, string[]>({
-      peers,
+      servers,
       transport: this.network.transport('client'),
       ...more,
     })

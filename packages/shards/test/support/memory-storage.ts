@@ -16,6 +16,7 @@ export class MemoryStorage implements ShardStorage<string, number, null, string[
   /** Snapshots and installations that have not ended. */
   openTransfers = 0
   commits = 0
+  failsVersion = false
   readonly revisions = new Set<number>()
   /** Awaited before each call takes effect, and as `applied` after a change has. */
   hook: (call: string, key: string, changes?: readonly string[]) => unknown = () => undefined
@@ -35,7 +36,7 @@ export class MemoryStorage implements ShardStorage<string, number, null, string[
     const stored = this.replicas.get(key) ?? { marks: [] }
     this.replicas.set(key, stored)
     return {
-      version: () => stored.version,
+      version: () => (this.failsVersion ? Promise.reject(new Error('EIO')) : stored.version),
       apply: async (changes, version, revision) => {
         await this.hook('apply', key, changes)
         this.revisions.add(revision)

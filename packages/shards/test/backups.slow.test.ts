@@ -25,7 +25,7 @@ t.test('exports recover every shard in a new cluster, without a change of any IS
   const files = await Promise.all(names.map((name) => exportOf(old, name)))
   const cluster = await Cluster.open(t, options)
   t.strictSame(await cluster.client.read(shard, null), [], 'a read leaves a shard unwritten')
-  for (const [index, name] of names.entries()) await cluster.client.import(name, [files[index]!])
+  for (const [index, name] of names.entries()) await cluster.client.import(name, files[index]!)
   t.ok(
     names.every(
       ({ partitionId }) => cluster.contents(partitionId).join() === old.contents(partitionId).join(),
@@ -81,10 +81,10 @@ t.test('a damaged, truncated, foreign or too new export writes nothing', async (
     [file, file],
     [],
     [Buffer.from('{"a":1}')],
-    ['text' as never],
   ]
   for (const source of sources)
     await t.rejects(cluster.client.import(target, source), { code: 'SHARD_SNAPSHOT_INVALID' })
+  await t.rejects(cluster.client.import(target, './file' as never), TypeError)
   const newer = await Cluster.open(t, { ids: [11], server: { revision: 2 } })
   await t.rejects(cluster.client.import(target, [await exportOf(newer)]), {
     code: 'SHARD_REVISION_UNSUPPORTED',

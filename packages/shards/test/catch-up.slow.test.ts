@@ -135,6 +135,20 @@ t.test('a follower whose snapshot is too slow for the writes is reported with th
   await assertKept(t, cluster, (await end()).acknowledged)
 })
 
+t.test('a follower that is slightly slower than the writes is reported with that cause', async (t) => {
+  const cluster = await Cluster.open(t, {
+    assignments: [[11, 12]],
+    server: { limits: { pieceBytes: 1_000 } },
+  })
+  await cluster.write(20)
+  cluster.disk(13).hook = (call, _, changes) => call === 'apply' && sleep(1_200 * changes!.length)
+  const end = cluster.load(1, 1_000)
+  await cluster.move([11, 12, 13])
+  await until(() => cluster.codes.includes('BROKER_CATCH_UP_FAILED'), { maxPauseMs: 1_000 })
+  t.match(cluster.warnings.at(-1), { message: /broker 13.*more slowly than the writes arrive/ })
+  await end()
+})
+
 t.test('a busy shard does not cost a quiet one its recent groups', async (t) => {
   const cluster = await Cluster.open(t, {
     assignments: [
