@@ -1,36 +1,38 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers, type Clock } from '@quorate/base'
 
-/** About 130 ms on a network disk, and a millisecond or two from the page cache. */
-const readsPerTurn = 256
+/** About 256 reads of a network disk. A limit on their number would starve a busy process whose reads the page cache serves. */
+const msPerTurn = 128
 
 /**
- * Limits the file reads that commands and `load` make in one turn of the event loop. Each reads little, and synchronously, but a
+ * Limits the time for which commands and `load` read files in one turn of the event loop. Each reads little, and synchronously, but a
  * burst of them on a cold disk would keep a leader from its followers. Calls that are served from memory cause no wait.
  */
 export class ReadTurns {
   readonly #reads: () => number
+  readonly #clock: Pick<Clock, 'now'>
   readonly #waiting: (() => void)[] = []
-  #spent = 0
+  #spentMs = 0
   #isScheduled = false
 
   /** @param reads - see `EventIndex.reads` */
-  constructor(reads: () => number) {
+  constructor(reads: () => number, clock: Pick<Clock, 'now'>) {
+    this.#clock = clock
     this.#reads = reads
   }
 
   /** Whether further calls must go through {@link later}. */
   get isSpent(): boolean {
-    return this.#spent >= readsPerTurn
+    return this.#spentMs >= msPerTurn
   }
 
-  /** Counts the reads of `action`. */
+  /** Counts the time of `action`, if it reads a file. */
   count<Result>(action: () => Result): Result {
     const before = this.#reads()
+    const startMs = this.#clock.now()
     try {
       return action()
     } finally {
-      // A damaged index is dropped with its count.
-      this.#spent += Math.max(0, this.#reads() - before)
+      if (this.#reads() > before) this.#spentMs += this.#clock.now() - startMs
       if (this.isSpent) this.#schedule()
     }
   }
@@ -43,7 +45,7 @@ export class ReadTurns {
   /** Resumes all calls now, because the index is about to close. */
   flush(): void {
     for (const resume of this.#waiting.splice(0)) {
-      this.#spent = 0
+      this.#spentMs = 0
       resume()
     }
   }
@@ -53,7 +55,7 @@ export class ReadTurns {
     this.#isScheduled = true
     void afterOthers().then(() => {
       this.#isScheduled = false
-      this.#spent = 0
+      this.#spentMs = 0
       while (this.#waiting.length > 0 && !this.isSpent) this.#waiting.shift()!()
     })
   }

@@ -169,7 +169,7 @@ export class EventHistory {
         (replica.history?.generations?.next?.copied ?? 0) +
         (indexer?.successorProgress ?? 0),
     })
-    this.#reads = new ReadTurns(() => indexer?.index?.reads ?? 0)
+    this.#reads = new ReadTurns(() => indexer?.index?.reads ?? 0, clock)
     this.entities = new EntityCache({
       reads: this.#reads,
       catalog,

@@ -8,6 +8,8 @@ import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
 import { range } from '../support/notes.ts'
 
 const entities = 700
+const coldReadMs = 0.5
+const block = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 const tagsOf = ({ id }: { id: number }): string[] => [`id:${id}`]
 const Noted = event(1, { id: z.int() }, { tags: tagsOf })
 const count = entity({ Noted }, { tags: tagsOf, initial: 0, evolve: { Noted: (sum) => sum + 1 } })
@@ -46,6 +48,7 @@ for (const [name, call] of Object.entries(bursts))
       if (reads.inTurn++ === 0) void afterOthers().then(() => (reads.inTurn = 0))
       reads.all += 1
       reads.most = Math.max(reads.most, reads.inTurn)
+      block(coldReadMs)
       read.apply(this, range)
     })
     t.same(new Set(await Promise.all(range(entities).map((id) => call(store, id)))), new Set([1]))
@@ -53,11 +56,24 @@ for (const [name, call] of Object.entries(bursts))
     if (name === 'commands') t.same(executed, range(entities))
   })
 
+t.test(
+  'a burst that the page cache serves waits for no turn, which may be long on a busy node',
+  async (t) => {
+    await using store = await open()
+    await store.execute.get({ id: 0 })
+    executed.length = 0
+    const calls = Promise.all(range(entities).map((id) => store.execute.get({ id })))
+    await afterOthers()
+    t.equal(executed.length, entities)
+    await calls
+  },
+)
+
 t.test('loads that wait for their turn succeed although the store closes', async (t) => {
   const store = await open()
   await store.load(count, { id: 0 })
   let reads = 0
-  t.intercept(EventIndex.prototype, 'reads', { get: () => (reads += 256) })
+  t.intercept(EventIndex.prototype, 'reads', { get: () => (block(100), (reads += 1)) })
   const loads = Promise.all(range(entities).map((id) => store.load(count, { id })))
   await store.close()
   await t.resolves(loads)
