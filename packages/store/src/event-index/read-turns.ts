@@ -10,7 +10,8 @@ const msPerTurn = 128
 export class ReadTurns {
   readonly #reads: () => number
   readonly #clock: Pick<Clock, 'now'>
-  readonly #waiting: (() => void)[] = []
+  readonly #waiting: { readonly place: number; readonly resume: () => void }[] = []
+  #places = 0
   #spentMs = 0
   #isScheduled = false
 
@@ -37,14 +38,26 @@ export class ReadTurns {
     }
   }
 
-  /** Calls `resume` in a later turn, after those that already wait. */
-  later(resume: () => void): void {
-    this.#waiting.push(resume)
+  /** The place of a call that arrives now. */
+  nextPlace(): number {
+    return this.#places++
+  }
+
+  /** Calls `resume` in a later turn, in the order of the places. A call that has waited for something else thus stays ahead of later ones. */
+  later(resume: () => void, place: number = this.nextPlace()): void {
+    let low = 0
+    let high = this.#waiting.length
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if (this.#waiting[middle]!.place < place) low = middle + 1
+      else high = middle
+    }
+    this.#waiting.splice(low, 0, { place, resume })
   }
 
   /** Resumes all calls now, because the index is about to close. */
   flush(): void {
-    for (const resume of this.#waiting.splice(0)) {
+    for (const { resume } of this.#waiting.splice(0)) {
       this.#spentMs = 0
       resume()
     }
@@ -56,7 +69,7 @@ export class ReadTurns {
     void afterOthers().then(() => {
       this.#isScheduled = false
       this.#spentMs = 0
-      while (this.#waiting.length > 0 && !this.isSpent) this.#waiting.shift()!()
+      while (this.#waiting.length > 0 && !this.isSpent) this.#waiting.shift()!.resume()
     })
   }
 }

@@ -8,6 +8,8 @@ import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
 import { range } from '../support/notes.ts'
 
 const entities = 700
+/** An entity that is loaded in the background. */
+const long = entities
 const coldReadMs = 0.5
 const block = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 const tagsOf = ({ id }: { id: number }): string[] => [`id:${id}`]
@@ -19,6 +21,12 @@ const definition = {
   count,
   noteAll: command({ Noted }, {}, (tx) => range(entities).forEach((id) => tx.Noted({ id }))),
   get: command({ count }, { id: z.int() }, (tx, { id }) => (executed.push(id), tx.count.get())),
+  noteOften: command({ Noted }, { id: z.int() }, (tx, { id }) => range(100).forEach(() => tx.Noted({ id }))),
+  nth: command(
+    { count },
+    { id: z.int(), nth: z.int() },
+    (tx, { nth }) => (tx.count.get(), executed.push(nth)),
+  ),
   plain: command({}, { id: z.int() }, (_, { id }) => (executed.push(id), 1)),
 }
 const options = { path: t.testdir(), history: 'permanent', logger } as const
@@ -29,6 +37,7 @@ const keyed = (store: Opened, id: number) => store.execute.plain({ id }, { idemp
 {
   await using store = await open()
   await store.execute.noteAll({})
+  await store.execute.noteOften({ id: long })
   await Promise.all(range(entities).map((id) => keyed(store, id)))
 }
 
@@ -68,6 +77,17 @@ t.test(
     await calls
   },
 )
+
+t.test('the commands of one entity keep their order, although the first waits for its load', async (t) => {
+  await using store = await open()
+  await store.execute.get({ id: 0 })
+  executed.length = 0
+  let reads = 0
+  t.intercept(EventIndex.prototype, 'reads', { get: () => (block(10), (reads += 1)) })
+  const isOfLong = (nth: number): boolean => nth % 10 === 0
+  await Promise.all(range(100).map((nth) => store.execute.nth({ id: isOfLong(nth) ? long : nth, nth })))
+  t.same(executed.filter(isOfLong), range(100).filter(isOfLong))
+})
 
 t.test('loads that wait for their turn succeed although the store closes', async (t) => {
   const store = await open()

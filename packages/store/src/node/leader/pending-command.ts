@@ -143,6 +143,8 @@ export class PendingCommand extends Stopwatch implements Ending {
   bundle: Bundle | undefined
   /** Whether a step has been executed. */
   hasRun = false
+  /** Of its next step: see `ReadTurns.later`. */
+  place: number | undefined
   /** It replaces a released result, which its caller may have, so it must not write. */
   isRepetition = false
   /** What its caller has acknowledged while it was deferred. */

@@ -80,14 +80,11 @@ export class ResultWindows {
     for (const other of this.#windows.values()) if (nowMs - other.askedMs >= abandonedMs) this.#end(other)
   }
 
-  /**
-   * @param isNext - otherwise it is about to queue behind earlier commands, which it must not overtake here
-   * @returns whether `waiting` must not run now. It is then resumed later
-   */
-  defers(waiting: PendingCommand, isNext: boolean): boolean {
+  /** @returns whether `waiting` must not run now. It is then resumed later */
+  defers(waiting: PendingCommand): boolean {
     const window = this.#windows.get(waiting.request.session!.id)
     if (window === undefined || waiting === this.#resuming) return false
-    if (window.deferred.size === 0 && (!isNext || this.#hasRoom(window))) return false
+    if (window.deferred.size === 0 && this.#hasRoom(window)) return false
     window.deferred.add(waiting)
     this.deferredCount += 1
     waiting.shared.defer(waiting.request.sequence!, window, waiting.bundle!)
