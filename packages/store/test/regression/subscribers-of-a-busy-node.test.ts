@@ -2,6 +2,7 @@
 import { afterOthers, silentLogger as logger, sleep, systemClock } from '@quorate/base'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
+import { EventIndex } from '../../src/event-index/event-index.ts'
 import { connectStore, openStore } from '../../src/index.ts'
 import { idsOf, range, sizable } from '../support/notes.ts'
 
@@ -50,6 +51,21 @@ t.test('clients that catch up get a share of the time of a busy node', async (t)
   await sleep(systemClock, 1_000)
   const turns = await turnsOf(subscribeAll(2_048), 10)
   t.ok(turns < 3 * clients, `${turns} turns for ${4 * clients} full pages`)
+})
+
+t.test('clients that catch up do not take the sending of their own pages for a busy node', async (t) => {
+  const { node, subscribeAll } = await setUp(t)
+  await node.execute.say({ count: 2_048, bytes: 0 })
+  await sleep(systemClock, 1_000)
+  const search: EventIndex['search'] = Reflect.get(EventIndex.prototype, 'search')
+  t.capture(EventIndex.prototype, 'search', function (this: EventIndex, ...query: Parameters<typeof search>) {
+    const found = search.apply(this, query)
+    // A slow machine takes 20 microseconds to send an event.
+    void afterOthers().then(() => Atomics.wait(cell, 0, 0, found.events.length / 50))
+    return found
+  })
+  const turns = await turnsOf(subscribeAll(2_048), 0)
+  t.ok(turns >= 4 * clients, `${turns} turns for ${4 * clients} full pages`)
 })
 
 t.test('a resume of changes yields only about once for each 64 KiB that it folds', async (t) => {

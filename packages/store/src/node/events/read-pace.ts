@@ -8,6 +8,7 @@ const workPerSearch = 8
 const workPerMs = workPerTurn / 2
 /** The most work in one turn, however busy the event loop is. */
 const maxWorkPerTurn = 8 * workPerTurn
+const turnsPerMeasurement = 8
 const bytesPerWork = 2_048
 /** What a reader counts when its connection has room again. Its page is read later, and all others would wake in vain. */
 const expectedPageBytes = 262_144
@@ -28,13 +29,14 @@ export class ReadPace {
   #hasOuterTurn = false
   readonly #clock: Pick<Clock, 'now'> | undefined
   #maxWork = workPerTurn
+  #turns = 0
   /** The node's offset at the group's first read. */
   #firstOffset: number | undefined
 
   /**
    * @param isFull - whether the pages that were read must be taken first. Call {@link resume} when they were
    * @param outer - paces this group's backlog together with that of others
-   * @param clock - lets the readers work for as long as the rest of the last turn took, so that a busy process does not starve them
+   * @param clock - lets the readers work for as long as a turn without them takes, so that a busy process does not starve them
    */
   constructor(
     timers: Pick<Clock, 'setTimer'>,
@@ -105,13 +107,16 @@ export class ReadPace {
 
   #endTurn(): void {
     if (this.#work < this.#maxWork) return this.#next()
-    const work = this.#work
     this.#work = 0
-    const yieldedMs = this.#clock?.now() ?? 0
+    const clock = this.#turns++ % turnsPerMeasurement === 0 ? this.#clock : undefined
+    void afterOthers().then(() => (clock === undefined ? this.#next() : this.#measure(clock)))
+  }
+
+  /** Skips a turn. The one after a read also sends its pages, so its length would raise the limit, which would lengthen the next. */
+  #measure(clock: Pick<Clock, 'now'>): void {
+    const startMs = clock.now()
     void afterOthers().then(() => {
-      const othersMs = (this.#clock?.now() ?? 0) - yieldedMs
-      // Sending the pages takes about as long as reading them, and must not count as a sign of a busy process.
-      this.#maxWork = Math.min(maxWorkPerTurn, Math.max(workPerTurn, othersMs * workPerMs - work))
+      this.#maxWork = Math.min(maxWorkPerTurn, Math.max(workPerTurn, (clock.now() - startMs) * workPerMs))
       this.#next()
     })
   }
