@@ -22,7 +22,7 @@ async function turnsOf(work: Promise<unknown>, busyMs: number): Promise<number> 
   return turns
 }
 
-async function setUp(t: Test) {
+async function setUp(t: Test, size = clients) {
   const network = memoryNetwork()
   const clientListeners = [{ listen: 'node', transport: network.transport('node') }]
   t.teardown(() => node.close())
@@ -33,7 +33,7 @@ async function setUp(t: Test) {
     await idsOf(client.subscribe({ after: 0 }), count)
   }
   await node.execute.say({ bytes: 0 })
-  return { node, subscribeAll: (count: number) => Promise.all(range(clients).map(() => subscribe(count))) }
+  return { node, subscribeAll: (count: number) => Promise.all(range(size).map(() => subscribe(count))) }
 }
 
 t.test('clients that have caught up share no limit on the new events of a turn', async (t) => {
@@ -43,6 +43,23 @@ t.test('clients that have caught up share no limit on the new events of a turn',
   await node.execute.say({ count: 2_048, bytes: 0 })
   const turns = await turnsOf(received, 0)
   t.ok(turns < 3 * clients, `${turns} turns for ${4 * clients} full pages`)
+})
+
+t.test('a large write to very many clients that have caught up does not fill one turn', async (t) => {
+  const { node, subscribeAll } = await setUp(t, 80)
+  const received = subscribeAll(1 + 500)
+  await sleep(systemClock, 1_000)
+  const search: EventIndex['search'] = Reflect.get(EventIndex.prototype, 'search')
+  const events = { inTurn: 0, most: 0 }
+  t.capture(EventIndex.prototype, 'search', function (this: EventIndex, ...query: Parameters<typeof search>) {
+    const found = search.apply(this, query)
+    if (events.inTurn === 0) void afterOthers().then(() => (events.inTurn = 0))
+    events.most = Math.max(events.most, (events.inTurn += found.events.length))
+    return found
+  })
+  await node.execute.say({ count: 500, bytes: 0 })
+  await received
+  t.ok(events.most < 18_000, `${events.most} events in one turn`)
 })
 
 t.test('clients that catch up get a share of the time of a busy node', async (t) => {

@@ -8,6 +8,8 @@ const workPerSearch = 8
 const workPerMs = workPerTurn / 2
 /** The most work in one turn, however busy the event loop is. */
 const maxWorkPerTurn = 8 * workPerTurn
+/** Beyond this in one turn, readers of new events wait like those of a backlog. A thousand of them could otherwise depose a leader. */
+const maxNewWorkPerTurn = 32 * workPerTurn
 const turnsPerMeasurement = 8
 const bytesPerWork = 2_048
 /** What a reader counts when its connection has room again. Its page is read later, and all others would wake in vain. */
@@ -30,6 +32,8 @@ export class ReadPace {
   readonly #clock: Pick<Clock, 'now'> | undefined
   #maxWork = workPerTurn
   #turns = 0
+  /** What the groups have read in this turn without this pace. */
+  #newWork = 0
   /** The node's offset at the group's first read. */
   #firstOffset: number | undefined
 
@@ -52,7 +56,7 @@ export class ReadPace {
 
   /**
    * Whether a read after the offset `after` is of events that are older than this group. Only those share the outer pace: writes
-   * have no limit, so under any common one, enough readers of new events would fall behind forever.
+   * have no limit, so under that one, enough readers of new events would fall behind forever.
    */
   isBacklog(after: number, offset: number): boolean {
     return after < (this.#firstOffset ??= offset)
@@ -61,8 +65,8 @@ export class ReadPace {
   /** Waits for the reader's turn, and for room on its connection, if it must. Unless that fails, the reader then calls {@link leave}. */
   enter(path?: ReturnPath, isBacklog: boolean = true): Promise<void> | undefined {
     const turn = this.#enter()
-    if (this.#outer !== undefined && !isBacklog) return turn
-    if (this.#outer !== undefined) return turn?.then(() => this.#enterOuter()) ?? this.#enterOuter()
+    if (this.#outer !== undefined)
+      return turn?.then(() => this.#enterOuter(isBacklog)) ?? this.#enterOuter(isBacklog)
     return path !== undefined && (turn !== undefined || path.gate.isBlocked)
       ? this.#withRoom(turn, path)
       : turn
@@ -78,8 +82,8 @@ export class ReadPace {
     }
   }
 
-  #enterOuter(): Promise<void> | undefined {
-    if (this.#hasOuterTurn) return undefined
+  #enterOuter(isBacklog: boolean): Promise<void> | undefined {
+    if (this.#hasOuterTurn || (!isBacklog && this.#outer!.#newWork < maxNewWorkPerTurn)) return undefined
     this.#hasOuterTurn = true
     return this.#outer!.enter()
   }
@@ -101,6 +105,9 @@ export class ReadPace {
       outer.#work += work
       this.#hasOuterTurn = this.#work < workPerTurn && this.#queue.length > 0 && !this.#isFull()
       if (!this.#hasOuterTurn) outer.#endTurn()
+    } else if (outer !== undefined) {
+      if (outer.#newWork === 0) void afterOthers().then(() => (outer.#newWork = 0))
+      outer.#newWork += work
     }
     this.#endTurn()
   }
