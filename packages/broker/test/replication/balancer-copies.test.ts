@@ -5,6 +5,7 @@ import { memoryPartitionStorage, type PartitionStorage } from '../../src/index.t
 import { BalancerCopies } from '../../src/replication/balancer-copies.ts'
 import { CopyRoom } from '../../src/failures/copy-room.ts'
 import { AnswerKind } from '../../src/replication/replica-fetch-api.ts'
+import { StorageFaults } from '../support/faults.ts'
 import { batchOf, ok, RecordCluster } from '../support/record-cluster.ts'
 
 const record = 'x'.repeat(10_000)
@@ -138,5 +139,24 @@ t.test(
     await cluster.clock.settle(cluster.execute.incrementalAlterConfigs({ resources: [all] }))
     await cluster.clock.advance(2_000)
     t.same(cluster.partition.replicas, [11, 13])
+  },
+)
+
+t.test(
+  'a broker that has refused writes for a moment, with room to spare, is filled afterwards',
+  async (t) => {
+    const storage = memoryPartitionStorage()
+    const faults = new StorageFaults(storage)
+    const cluster = await filled(t, storage, { throttleBytesPerSecond: 100_000 })
+    await drain(cluster, 1_500)
+    faults.refusal = Object.assign(new Error('too many open files'), { code: 'LOG_DISK_FULL' })
+    await cluster.startBroker(14)
+    await cluster.until(() => cluster.partition.replicas.includes(14))
+    faults.refusal = undefined
+    const assignments = [0, 1, 2].map((partitionIndex) => ({ partitionIndex, brokerIds: [11, 14] }))
+    await cluster.clock.settle(cluster.execute.createTopics({ topics: [{ name: 'u', assignments }] }))
+    await cluster.clock.advance(15_000)
+    t.equal([...cluster.image.partitions].filter(({ isr }) => isr.includes(13)).length, 2)
+    t.match(await cluster.clock.settle(cluster.execute.describeBalancer()), { state: 'idle', message: null })
   },
 )

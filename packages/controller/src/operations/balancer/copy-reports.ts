@@ -74,6 +74,8 @@ export function noteDropped(tx: Reported, brokerId: number): void {
   const report = reportsOf(tx).get(brokerId)
   if (report === undefined || report.room === null) return
   const { usableBytes, spareBytes } = report.room
+  // Its writes have failed for another cause, such as a lack of file descriptors. It may never have more room than now.
+  if (spareBytes > 0) return
   const withoutCopies = [...report.copies.values()].reduce((sum, { bytes }) => sum + bytes, spareBytes)
   const wanted = Math.max(0, withoutCopies) + Math.ceil(margin * usableBytes)
   const neededBytes = Math.max(wanted, rooms.get(tx, brokerId)?.neededBytes ?? 0)
