@@ -30,8 +30,8 @@ export class BalancerCopies {
   /** The high watermark of each copy's last answer. */
   readonly #copies = new Map<Replica, number>()
   #intervalsToCount = 0
-  /** The controller may have a report that names copies, also from an earlier process. */
-  #hasReportedCopies = true
+  /** Whether the last report that the controller has accepted names copies. */
+  #hasReportedCopies = false
 
   constructor(options: BalancerCopiesOptions) {
     this.#options = options
@@ -74,12 +74,15 @@ export class BalancerCopies {
     this.#intervalsToCount = logs / logsInInterval
   }
 
-  /** Counts until the signal aborts, and then rejects with its reason. */
+  /** Counts in a cluster with a balancer until the signal aborts, and then rejects with its reason. */
   async keepCounting(signal: AbortSignal): Promise<never> {
+    const { clock, store } = this.#options
     for (;;) {
-      await sleep(this.#options.clock, intervalMs, signal)
+      await sleep(clock, intervalMs, signal)
       for (const replica of this.#copies.keys()) if (!replica.isBalancerCopy) this.#copies.delete(replica)
-      if (--this.#intervalsToCount <= 0) await this.count()
+      // A balancer of 0.11 takes no reports, so only its copies show that it runs.
+      const isNeeded = this.#copies.size > 0 || takesCopyReports(store.image)
+      if (--this.#intervalsToCount <= 0 && isNeeded) await this.count()
     }
   }
 
@@ -91,9 +94,14 @@ export class BalancerCopies {
       await raceSignal(this.#report(), signal).catch((err: unknown) => {
         signal.throwIfAborted()
         const code = errorCode(err)
+        // An authorization from before 0.12 may deny the command, which costs nothing while there is room.
+        if (code === 'STORE_NOT_AUTHORIZED' && [...this.#copies.keys()].some((each) => this.isPaused(each)))
+          logger.warn(
+            { code, err },
+            'cannot tell the balancer that a copy lacks room, so it gets no other target; allow reportBalancerCopies for brokers',
+          )
         // The life cycle reports an absent controller and a lost registration, and a controller of 0.11 lacks the command.
-        const level = code === 'STORE_NOT_AUTHORIZED' ? 'warn' : 'debug'
-        logger[level]({ code, err }, "cannot report the balancer's copies to the controller, retrying")
+        else logger.debug({ code, err }, "cannot report the balancer's copies to the controller, retrying")
       })
     }
   }
@@ -117,7 +125,6 @@ export class BalancerCopies {
         ? spareBytes > 0
         : spareBytes <= known.neededBytes && known.isLow === spareBytes <= 0
     if (isKnown && copies.length === 0 && !this.#hasReportedCopies) return
-    this.#hasReportedCopies = true
     await store.execute.reportBalancerCopies?.({ brokerId, brokerEpoch, room, copies })
     this.#hasReportedCopies = copies.length > 0
   }

@@ -1,7 +1,12 @@
 import { ConfigOperation, ConfigResource, type ControllerSettings } from '@quorate/controller'
 import { rooms } from '@quorate/controller/internal'
 import t, { type Test } from 'tap'
-import { memoryPartitionStorage, type PartitionStorage } from '../../src/index.ts'
+import {
+  type BrokerOptions,
+  memoryPartitionStorage,
+  openBroker,
+  type PartitionStorage,
+} from '../../src/index.ts'
 import { BalancerCopies } from '../../src/replication/balancer-copies.ts'
 import { CopyRoom } from '../../src/failures/copy-room.ts'
 import { AnswerKind } from '../../src/replication/replica-fetch-api.ts'
@@ -160,3 +165,46 @@ t.test(
     t.match(await cluster.clock.settle(cluster.execute.describeBalancer()), { state: 'idle', message: null })
   },
 )
+
+t.test('a broker that may not report is quiet, until one of its copies lacks room', async (t) => {
+  const disk = { roomBytes: 1e6 }
+  const cluster = await filled(t, sharedDisk(disk), { throttleBytesPerSecond: 50_000 })
+  let calls = 0
+  const reportBalancerCopies = async (): Promise<never> => {
+    calls += 1
+    throw Object.assign(new Error('denied'), { code: 'STORE_NOT_AUTHORIZED' })
+  }
+  const open = (options: BrokerOptions) => {
+    const execute = { ...options.store.execute, reportBalancerCopies }
+    const get = (store: BrokerOptions['store'], key: keyof BrokerOptions['store']): unknown =>
+      key === 'execute' ? execute : typeof store[key] === 'function' ? store[key].bind(store) : store[key]
+    return openBroker({ ...options, store: new Proxy(options.store, { get }) })
+  }
+  const start = cluster.start.bind(cluster)
+  cluster.start = (id, options) => start(id, { ...options, open })
+  await cluster.stop(13)
+  await cluster.startBroker(13)
+  await cluster.clock.advance(3_000)
+  t.equal(calls, 0, 'an idle broker does not call')
+  await drain(cluster, 3_000)
+  t.same([calls > 0, cluster.warned], [true, []])
+  disk.roomBytes = copied(cluster)
+  await cluster.clock.advance(3_000)
+  t.match(cluster.warned.join(), /allow reportBalancerCopies/)
+  disk.roomBytes = 1e6
+  await cluster.until(() => cluster.partition.isr.includes(13))
+  await cluster.clock.advance(2_000)
+  calls = 0
+  await cluster.clock.advance(3_000)
+  t.equal(calls, 0, 'nor does it after its copies')
+})
+
+t.test('without a balancer, an idle broker does not keep reading the sizes of its logs', async (t) => {
+  const cluster = await RecordCluster.create(t, [11])
+  ok(await cluster.append(['a']))
+  const log = await cluster.storages.get(11)!.open(`${cluster.id.topicId}-0`)
+  let reads = 0
+  Object.defineProperty(log, 'sizeBytes', { get: () => ++reads })
+  await cluster.clock.advance(5_000)
+  t.ok(reads <= 1, `${reads} reads, of which the retention makes one`)
+})
