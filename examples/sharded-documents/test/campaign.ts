@@ -29,8 +29,28 @@ await using _watch = store.follow([
   },
 ])
 
+/** Samples the running servers until the returned function is called. It gives each one's peak in MB, without and with mapped files. */
+function watchMemory(): () => Record<number, string> {
+  const peaks = new Map<number, readonly [number, number]>()
+  const timer = setInterval(() => {
+    for (const [id, { pid, exitCode, signalCode }] of cluster.children) {
+      if (id <= 3 || (exitCode ?? signalCode) !== null) continue
+      const status = readFileSync(`/proc/${pid}/status`, 'utf8')
+      const of = (field: string) =>
+        Math.round(Number(status.match(`${field}:\\s*(\\d+)`)?.[1] ?? 0) * 1.024e-3)
+      const [own, resident] = peaks.get(id) ?? [0, 0]
+      peaks.set(id, [Math.max(own, of('RssAnon')), Math.max(resident, of('VmRSS'))])
+    }
+  }, 50)
+  return () => {
+    clearInterval(timer)
+    return Object.fromEntries(Array.from(peaks, ([id, peak]) => [id, peak.join('/')]))
+  }
+}
+
 async function measure(name: string, work: () => Promise<unknown>, pauseMs = 0) {
   const [before, copies, startMs] = [{ ...seen }, cluster.wholeCopies(), performance.now()]
+  const peaks = watchMemory()
   const figures = await cluster.underWrites(work, { pauseMs })
   console.log(name, {
     seconds: Math.round((performance.now() - startMs) / 100) / 10,
@@ -38,6 +58,7 @@ async function measure(name: string, work: () => Promise<unknown>, pauseMs = 0) 
     wholeCopies: cluster.wholeCopies() - copies,
     isrShrinks: seen.isrShrinks - before.isrShrinks,
     fencings: seen.fencings - before.fencings,
+    megabytes: peaks(),
   })
 }
 
@@ -66,19 +87,12 @@ await cluster.start(follower)
 await cluster.healed()
 
 await measure(
-  '3,000 new shards, and a write to each',
-  async () => {
-    await store.execute.createIndex({ name: 'many', shards: 3_000, replicas: 3 })
-    await inParallel(3_000, 100, (partitionId) =>
-      client.write({ topicName: 'many', partitionId }, { id: 'a', text: 'a' }),
-    )
-    await until(() => [...store.image.partitions].every(({ isr }) => isr.length === 3))
-  },
+  'writing 1 GB',
+  () =>
+    inParallel(16_384, 16, (index) =>
+      client.write(shard, { id: `large-${100_000 + index}`, text: randomBytes(49_152).toString('base64') }),
+    ),
   20,
-)
-
-await inParallel(16_384, 16, (index) =>
-  client.write(shard, { id: `large-${index}`, text: randomBytes(49_152).toString('base64') }),
 )
 await cluster.start(14)
 await measure(
@@ -90,11 +104,18 @@ await measure(
   },
   20,
 )
-for (const id of [11, 12, 13, 14]) {
-  const status = readFileSync(`/proc/${cluster.children.get(id)!.pid}/status`, 'utf8')
-  console.log(
-    `server ${id} has used at most ${Math.round(Number(/VmHWM:\s*(\d+)/.exec(status)![1]) / 1_000)} MB`,
-  )
-}
+
+await measure(
+  '3,000 new shards, and a write to each',
+  async () => {
+    await store.execute.createIndex({ name: 'many', shards: 3_000, replicas: 3 })
+    await inParallel(3_000, 100, (partitionId) =>
+      client.write({ topicName: 'many', partitionId }, { id: 'a', text: 'a' }),
+    )
+    await until(() => [...store.image.partitions].every(({ isr }) => isr.length === 3))
+  },
+  20,
+)
+
 assert.deepEqual(await cluster.lost(), [])
 console.log('no acknowledged document is lost')
