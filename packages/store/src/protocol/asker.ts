@@ -10,6 +10,8 @@ export interface Asker {
    * forwards its commands to the leader.
    */
   readonly reachedAt?: Address
+  /** @internal That listener has no `advertised`, so `reachedAt` is the address that it has bound. */
+  readonly isUnadvertised?: boolean
   /** The frame limit of that listener, which may differ from the one between the nodes. */
   readonly maxFrameBytes?: number
 }

@@ -208,6 +208,8 @@ export class KnownNodes {
     const { peers, connections, clock } = this.#options
     const located = decodeLocated(await connections.ask(address, encodeLocateQuestion(), timeoutMs))
     const { storeId, restoredAt, leader } = located
+    // A proxy or a published port may be the only way to the listener.
+    if (leader?.isBound === true) leader.address = address
     const isFirst = this.store.id === undefined
     const isPeer = peers.includes(address)
     if (isPeer || (isFirst && address === this.#firstLeader)) await this.store.meet(address, located)

@@ -4,7 +4,7 @@ import type { Address, Authentication, Transport } from '@quorate/transport'
 export interface ClientListener {
   /** The address to bind. */
   readonly listen: Address
-  /** The address that clients are given; they need no other. @default the bound address */
+  /** The address that clients are given; they need no other. @default each client keeps the address that it dialled, such as a proxy's */
   readonly advertised?: Address
   /** @default the `transport` of a member of a quorum, and otherwise TCP */
   readonly transport?: Transport

@@ -11,7 +11,7 @@ import {
   encodeRequests,
   handedOn,
 } from '../../protocol/messages/command-messages.ts'
-import { asksForTakeover, encodeLeader } from '../../protocol/messages/leader-message.ts'
+import { asksForBound, asksForTakeover, encodeLeader } from '../../protocol/messages/leader-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
 import { isAccessRefusal, relayRefusal } from '../../protocol/assert-authorized.ts'
@@ -47,8 +47,9 @@ export function answerClient(
   switch (message[0]) {
     case messageType.leader: {
       const takesOver = (leader.takesOver && asksForTakeover(message)) || undefined
+      const isBound = (asker.isUnadvertised && asksForBound(message)) || undefined
       return Promise.resolve(
-        encodeLeader(leaderId === undefined ? undefined : { term, leaderId, address, takesOver }),
+        encodeLeader(leaderId === undefined ? undefined : { term, leaderId, address, takesOver, isBound }),
       )
     }
     case messageType.read:

@@ -94,7 +94,11 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
   let answer: MessageHandler | undefined
   let store: Parameters<Link['serve']>[1]
   /** `reachedAt`: see `Asker`. */
-  const execute = (reachedAt: () => Address | undefined, own?: Transport): HandledApi =>
+  const execute = (
+    reachedAt: () => Address | undefined,
+    own?: Transport,
+    isUnadvertised = false,
+  ): HandledApi =>
     handle(taggedExecuteApi, async (request, context) => {
       const { principal, version, peer } = context
       assertMeant(request, clusterId)
@@ -106,7 +110,7 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
       const asker = {
         principal,
         remoteAddress: peer.remoteAddress,
-        ...(address && { reachedAt: address }),
+        ...(address && { reachedAt: address, isUnadvertised }),
         ...(own && { maxFrameBytes: own.maxFrameBytes ?? Infinity }),
       }
       const response = await answer(request.message, asker, returnPathOf(context))
@@ -140,7 +144,10 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
         )
   for (const own of clientListeners) {
     let address = own.advertised ?? own.listen
-    const handled = [execute(() => address, own.transport ?? transport), ...handlers]
+    const handled = [
+      execute(() => address, own.transport ?? transport, own.advertised === undefined),
+      ...handlers,
+    ]
     const at = { transport: own.transport ?? transport, address: own.listen, handlers: handled }
     const { address: chosen } = await serve(at, own.authentication)
     address = own.advertised ?? chosen

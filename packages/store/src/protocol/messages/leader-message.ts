@@ -11,6 +11,8 @@ const withStore = 4
 const withOffset = 5
 /** It extends version 4. */
 const withTakeover = 6
+/** It extends version 6. */
+const withBound = 7
 
 const leader = z.strictObject({
   term: z.int().nonnegative(),
@@ -22,6 +24,8 @@ const leader = z.strictObject({
   quorumId: z.string().optional(),
   /** A command would make the node at `address` replace the leader, which it cannot reach. Only a question of version 6 gets it. */
   takesOver: z.boolean().optional(),
+  /** `address` is only the one that this client listener has bound, so the client keeps the one it dialled. Only a question of version 7 gets it. */
+  isBound: z.boolean().optional(),
 })
 
 /** The leader, as a node knows it. */
@@ -52,7 +56,7 @@ export function encodeLeaderQuestion(): Uint8Array {
 
 /** Asks a node for the leader, the voters and its store. */
 export function encodeLocateQuestion(): Uint8Array {
-  return Uint8Array.of(messageType.leader, withTakeover)
+  return Uint8Array.of(messageType.leader, withBound)
 }
 
 /** The same, and for its offset. */
@@ -73,6 +77,11 @@ export function asksForVoters(question: Uint8Array): boolean {
 /** Whether the sender of a question can read `takesOver`. */
 export function asksForTakeover(question: Uint8Array): boolean {
   return (question[1] ?? 1) >= withTakeover
+}
+
+/** Whether the sender of a question can read `isBound`. */
+export function asksForBound(question: Uint8Array): boolean {
+  return (question[1] ?? 1) >= withBound
 }
 
 /** The response; undefined if no leader is known. */

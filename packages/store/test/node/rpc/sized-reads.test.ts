@@ -125,7 +125,7 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
   t.same(encodeSlice(slice), fixture('slice'))
   t.same(decodeSlice(fixture('slice')), slice)
   t.ok(asksForVoters(fixture('voters-question')) && !asksForStore(fixture('voters-question')))
-  t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-6/question'))
+  t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-7/question'))
   t.same(Buffer.from(encodeProgressQuestion()), fixture('../leader-5/question'))
   const node = { storeId: 'q', directoryId: 'd', restoredAt: 7, ready: true, isObserver: false }
   for (const folder of ['../leader-4', '../leader-5']) {
@@ -150,23 +150,28 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
   })
 })
 
-t.test('only a question of version 6 learns that a node would take over', async (t) => {
-  const fixture = (name: string): Buffer => readFileSync(new URL(`../../fixtures/${name}`, import.meta.url))
-  const asker = { principal: 'User:a', remoteAddress: '', reachedAt: 'a' }
-  const ask = () => Promise.reject(new Error('unreachable'))
-  const leader = { term: 3, leaderId: 1, isOwn: false, takesOver: true, maxFrameBytes: undefined, ask }
-  const node = { storeId: 'q', restoredAt: 7, ready: true, isObserver: false, offset: 9 }
-  const respond = async (question: Buffer) =>
-    encodeLocated(question, await answerClient(question, asker, leader)!, node)
-  t.same(await respond(fixture('leader-6/question')), fixture('leader-6/response'))
-  t.equal(decodeLocated(fixture('leader-6/response')).leader?.takesOver, true)
-  for (const earlier of ['leader-4', 'leader-5'])
-    t.strictSame(decodeLocated(await respond(fixture(`${earlier}/question`))).leader, {
-      term: 3,
-      leaderId: 1,
-      address: 'a',
-    })
-})
+t.test(
+  'only a question of version 6 learns that a node would take over, and one of 7 that its address is bound',
+  async (t) => {
+    const fixture = (name: string): Buffer => readFileSync(new URL(`../../fixtures/${name}`, import.meta.url))
+    const asker = { principal: 'User:a', remoteAddress: '', reachedAt: 'a', isUnadvertised: true }
+    const ask = () => Promise.reject(new Error('unreachable'))
+    const leader = { term: 3, leaderId: 1, isOwn: false, takesOver: true, maxFrameBytes: undefined, ask }
+    const node = { storeId: 'q', restoredAt: 7, ready: true, isObserver: false, offset: 9 }
+    const respond = async (question: Buffer) =>
+      encodeLocated(question, await answerClient(question, asker, leader)!, node)
+    t.same(await respond(fixture('leader-6/question')), fixture('leader-6/response'))
+    t.equal(decodeLocated(fixture('leader-6/response')).leader?.takesOver, true)
+    t.same(await respond(fixture('leader-7/question')), fixture('leader-7/response'))
+    t.equal(decodeLocated(fixture('leader-7/response')).leader?.isBound, true)
+    for (const earlier of ['leader-4', 'leader-5'])
+      t.strictSame(decodeLocated(await respond(fixture(`${earlier}/question`))).leader, {
+        term: 3,
+        leaderId: 1,
+        address: 'a',
+      })
+  },
+)
 
 t.test('version 1 of Execute has the bytes of its fixture', async (t) => {
   const fixture = readFileSync(new URL('../../fixtures/execute-1/response', import.meta.url))
