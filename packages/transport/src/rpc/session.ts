@@ -99,8 +99,14 @@ export class Session {
     }
   }
 
-  /** Resolves with any response to a request that needs no login, and that every release serves. */
+  /**
+   * Resolves with any response to a request that needs no login, and that every release serves.
+   * It waits for the renewal of an expired login: if that hangs, the connection is as useless as a silent one.
+   */
   async probe(): Promise<void> {
+    const login = this.#login?.ensure()
+    // The requests that wait for the login report its failure.
+    if (login !== undefined) await login.catch(() => undefined)
     await this.#connection.request(requestFrame(apiVersions, 0, {}))
   }
 
