@@ -1,3 +1,5 @@
+import { errorCode, isInstance } from '@quorate/base'
+
 /** Codes of {@link TransportError}; docs/reference/errors/transport.md says what to do about each. */
 export type TransportErrorCode =
   | 'TRANSPORT_ADDRESS_IN_USE'
@@ -12,10 +14,24 @@ export type TransportErrorCode =
   | 'TRANSPORT_UNREACHABLE'
   | 'TRANSPORT_UNTRUSTED'
 
-/** An error below the RPC layer. `code` is stable, and `message` is for people. */
+/**
+ * An error below the RPC layer. `code` is stable, and `message` is for people.
+ * `instanceof TransportError` also accepts the errors of another copy of this package, which a transport may bring with it.
+ */
 export class TransportError extends Error {
   override readonly name = 'TransportError'
   readonly code: TransportErrorCode
+
+  // Not a static method, whose type would change how TypeScript narrows to a subclass.
+  static {
+    Object.defineProperty(this, Symbol.hasInstance, {
+      value(this: unknown, value: unknown): boolean {
+        if (Function.prototype[Symbol.hasInstance].call(this, value)) return true
+        if (this !== TransportError || !isInstance(value, Error)) return false
+        return value.name === 'TransportError' && errorCode(value)?.startsWith('TRANSPORT_') === true
+      },
+    })
+  }
 
   constructor(code: TransportErrorCode, message: string, options?: ErrorOptions) {
     super(message, options)

@@ -1,4 +1,5 @@
 import type { CancelSignal } from '@quorate/base'
+import { redactMessage } from '@quorate/base/internal'
 import { TransportError } from '../errors.ts'
 import type { Address, Connection, OutgoingFrame, PeerIdentity } from '../transport.ts'
 import { FrameKind } from './frame-kind.ts'
@@ -58,11 +59,10 @@ export class RequestingEnd implements Connection, FrameReceiver {
 
   lost(reason: Error | undefined): void {
     this.#reason ??= reason
-    this.#pending.rejectAll(
-      new TransportError('TRANSPORT_DISCONNECTED', `the connection to ${this.remoteAddress} was closed`, {
-        cause: reason,
-      }),
-    )
+    // The reason comes from the user's transport, and may quote a URL with its login.
+    const why = typeof reason?.message === 'string' ? `: ${redactMessage(reason.message)}` : ''
+    const message = `the connection to ${this.remoteAddress} was closed${why}`
+    this.#pending.rejectAll(new TransportError('TRANSPORT_DISCONNECTED', message, { cause: reason }))
   }
 
   close(): Promise<void> {
