@@ -1,7 +1,8 @@
 /** What a node uses when many calls arrive together. `--only` selects one of {@link parts}; "small" needs `--release`. */
 import { setTimeout } from 'node:timers/promises'
+import { findNats, startNats } from '@quorate/testkit/nats'
 import type { Burst } from './bursts/clients.ts'
-import { withSite } from './bursts/site.ts'
+import { type SiteOptions, withSite } from './bursts/site.ts'
 import type { Usage } from './bursts/usage.ts'
 import { thisCheckout } from './report/checkout.ts'
 import { type Benchmark, type BenchmarkOptions, paired, repeated, type Row } from './table.ts'
@@ -24,16 +25,29 @@ const stall = (row: string, { stallMs }: Usage): Row => ({
 const text = (count: number): string => count.toLocaleString('en')
 const changedRows = 1_500
 
-function large(bursts: readonly Burst[]): Promise<Row[]> {
-  return withSite({ voters: 3 }, async ({ clients, measure, besideWrites }) => {
+function large(bursts: readonly Burst[], prefix = '', site: SiteOptions = {}): Promise<Row[]> {
+  return withSite({ ...site, voters: 3 }, async ({ clients, measure, besideWrites }) => {
     const rows: Row[] = []
     for (const burst of bursts) {
-      const { kind, calls, bytes, clients: count } = burst
-      const name = `${text(calls)} × ${kind}, ${text(bytes / 1_000)} KB${count ? `, ${count} clients` : ''}`
+      const { kind, calls, bytes, clients: count, isSpread } = burst
+      const name = `${prefix}${text(calls)} × ${kind}, ${text(bytes / 1_000)} KB${count ? `, ${count} clients` : ''}${isSpread ? ', in separate ticks' : ''}`
       rows.push(memory(name, await measure(() => besideWrites(clients.call('burst', burst)))))
     }
     return rows
   })
+}
+
+async function* transports(): AsyncGenerator<Row> {
+  const bursts: readonly Burst[] = [
+    { kind: 'read', calls: 1_000, bytes: 100_000 },
+    { kind: 'read', calls: 1_000, bytes: 1_000_000 },
+    { kind: 'execute', calls: 1_000, bytes: 1_000_000 },
+    { kind: 'execute', calls: 300, bytes: 1_000_000, isSpread: true },
+  ]
+  yield* await large(bursts, 'WebSockets: ', { over: {} })
+  if (findNats() === undefined) return
+  await using server = await startNats()
+  yield* await large(bursts, 'NATS: ', { over: { nats: server.address } })
 }
 
 async function* resume(): AsyncGenerator<Row> {
@@ -127,9 +141,9 @@ async function* afterRestart(): AsyncGenerator<Row> {
   })
 }
 
-async function* small({ release, runs }: BenchmarkOptions): AsyncGenerator<Row> {
+async function* small({ release, runs }: BenchmarkOptions, over?: SiteOptions['over']): AsyncGenerator<Row> {
   if (release === undefined) return
-  const on = (checkout: string) => ({ nodesOn: checkout, clientsOn: checkout })
+  const on = (checkout: string) => ({ nodesOn: checkout, clientsOn: checkout, ...(over && { over }) })
   yield* await withSite(on(thisCheckout), (ours) =>
     withSite(on(release), async (theirs) => {
       const rows: Row[] = []
@@ -143,7 +157,7 @@ async function* small({ release, runs }: BenchmarkOptions): AsyncGenerator<Row> 
           // Both run at the same time, and so share the machine's noise. The first pair gets the code compiled.
           const pairs = await repeated(runs + 1, () => Promise.all([costOn(ours), costOn(theirs)]))
           rows.push({
-            row: `A small ${kind}, ${atOnce} at once`,
+            row: `${over ? 'WebSockets: a' : 'A'} small ${kind}, ${atOnce} at once`,
             ...paired(pairs.slice(1)),
             unit: 'µs of CPU',
             peer: 'the release',
@@ -170,10 +184,14 @@ export const parts: Readonly<Record<string, Benchmark>> = {
       (['subscribe', 'changes', 'events'] as const).map((kind) => ({ kind, calls: 1_000, bytes: 500_000 })),
     )
   },
+  transports,
   resume,
   stalls,
   restart: afterRestart,
-  small,
+  async *small(options) {
+    yield* small(options)
+    yield* small(options, {})
+  },
 }
 
 export const benchmark: Benchmark = async function* (options) {

@@ -1,14 +1,16 @@
 /** The clients of a burst, in one process. Every operation fails unless each call gets its whole result. */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { setTimeout } from 'node:timers/promises'
+import { setImmediate, setTimeout } from 'node:timers/promises'
 import { joinFleet } from '@quorate/coordination'
 import { connectStore, openStore } from '@quorate/store'
 import { readTask, serve } from '@quorate/testkit'
 import { definitionOn, upTo } from './definition.ts'
+import { type ExampleTransport, transportOption } from './transports.ts'
 
 export interface ClientsTask {
   readonly peers: Readonly<Record<number, string>>
+  readonly example: ExampleTransport | undefined
 }
 
 export interface Burst {
@@ -17,11 +19,14 @@ export interface Burst {
   readonly bytes: number
   /** @default 1 */
   readonly clients?: number
+  /** Each call starts in a tick of its own. */
+  readonly isSpread?: boolean
 }
 
-const { peers } = readTask() as ClientsTask
+const { peers, example } = readTask() as ClientsTask
+const transport = await transportOption(example)
 const definition = definitionOn('memory')
-const connect = () => connectStore(definition, { peers, commandTimeoutMs: 60_000 })
+const connect = () => connectStore(definition, { ...transport, peers, commandTimeoutMs: 60_000 })
 const operator = connect()
 let members = 0
 type Client = typeof operator
@@ -77,15 +82,18 @@ const firstCalls = {
 type FirstCall = keyof typeof firstCalls
 
 const operations = {
-  async burst({ kind, calls, bytes, clients = 1 }: Burst): Promise<void> {
+  async burst({ kind, calls, bytes, clients = 1, isSpread }: Burst): Promise<void> {
     const id = `${kind} ${calls} ${bytes} ${clients}`
     const all = upTo(clients).map(connect)
     const write = () =>
       Promise.all([operator.execute.put({ id, bytes }), operator.execute.note({ id, bytes, count: 1 })])
     const isPoll = kind === 'changes' || kind === 'subscribe'
     if (!isPoll) await write()
-    const call = async (index: number) =>
+    let turn = Promise.resolve()
+    const call = async (index: number) => {
+      if (isSpread === true) await (turn = turn.then(() => setImmediate()))
       assert.equal((await largeCalls[kind](all[index % clients]!, id))?.length, bytes)
+    }
     await Promise.all([...upTo(calls).map(call), isPoll && setTimeout(2_000).then(write)])
     await Promise.all(all.map((client) => client.close()))
   },

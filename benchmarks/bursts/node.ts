@@ -4,16 +4,19 @@ import { setImmediate, setTimeout } from 'node:timers/promises'
 import { type MemberOptions, openStore } from '@quorate/store'
 import { eventually, readTask, serve } from '@quorate/testkit'
 import { definitionOn, type Storage, upTo } from './definition.ts'
+import { type ExampleTransport, transportOption } from './transports.ts'
 import { type Usage, watchUsage } from './usage.ts'
 
 export interface NodeTask extends Required<Pick<MemberOptions, 'id' | 'path' | 'peers'>> {
   readonly storage: Storage
   readonly tableCacheBytes?: number
+  readonly example?: ExampleTransport | undefined
 }
 
-const { storage, ...options } = readTask() as NodeTask
+const { storage, example, ...options } = readTask() as NodeTask
 const store = await openStore(definitionOn(storage), {
   ...options,
+  ...(await transportOption(example, options.peers[options.id])),
   history: 'permanent',
   commandTimeoutMs: 60_000,
 })

@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { connectStore } from '@quorate/store'
 import { Process } from '@quorate/testkit'
@@ -6,16 +6,19 @@ import { freeAddresses } from '../quorum/go-peer.ts'
 import { onCheckout, thisCheckout } from '../report/checkout.ts'
 import { inDirectory } from '../report/in-directory.ts'
 import type { ClientsOperations, ClientsTask } from './clients.ts'
-import { definitionOn } from './definition.ts'
+import { definitionOn, upTo } from './definition.ts'
 import type { NodeOperations, NodeTask } from './node.ts'
+import { transportOption } from './transports.ts'
 import type { Usage } from './usage.ts'
 
-interface SiteOptions extends Partial<Pick<NodeTask, 'storage' | 'tableCacheBytes'>> {
+export interface SiteOptions extends Partial<Pick<NodeTask, 'storage' | 'tableCacheBytes'>> {
   readonly voters?: number
   readonly heapMebibytes?: number
   /** The checkouts whose packages the processes use. */
   readonly nodesOn?: string
   readonly clientsOn?: string
+  /** The transport of an example: WebSockets, or NATS with the address of its server. @default TCP */
+  readonly over?: { readonly nats?: string }
 }
 
 /** A store and its clients, as processes. */
@@ -39,15 +42,24 @@ export function withSite<Result>(
     heapMebibytes = 256,
     nodesOn = thisCheckout,
     clientsOn = thisCheckout,
+    over,
     ...tables
   } = options
+  const exampleOn = (checkout: string) => over && { ...over, checkout: resolve(checkout) }
   return inDirectory(async (directory) => {
-    const addresses = await freeAddresses(voters)
+    const addresses = over?.nats ? upTo(voters).map((index) => `voter-${index}`) : await freeAddresses(voters)
     const peers = Object.fromEntries(addresses.map((address, index) => [index + 1, address]))
     const nodes = addresses.map((_, index): Site['node'] => {
       const home = join(directory, `voter-${index + 1}`)
       return new Process(join(import.meta.dirname, 'node.ts'), home, {
-        task: { id: index + 1, path: join(home, 'data'), peers, storage: 'memory', ...tables },
+        task: {
+          id: index + 1,
+          path: join(home, 'data'),
+          peers,
+          storage: 'memory',
+          example: exampleOn(nodesOn),
+          ...tables,
+        },
         execArgv: ['--expose-gc', `--max-old-space-size=${heapMebibytes}`, ...onCheckout(nodesOn)],
       })
     })
@@ -56,7 +68,7 @@ export function withSite<Result>(
       join(import.meta.dirname, 'clients.ts'),
       join(directory, 'clients'),
       {
-        task: { peers },
+        task: { peers, example: exampleOn(clientsOn) },
         execArgv: onCheckout(clientsOn),
       },
     )
@@ -72,7 +84,9 @@ export function withSite<Result>(
           return node.call('end')
         },
         async besideWrites(action) {
-          await using writer = connectStore(definitionOn('memory'), { peers })
+          const option = await transportOption(exampleOn(thisCheckout))
+          await using _transport = over?.nats ? (option.transport as AsyncDisposable) : undefined
+          await using writer = connectStore(definitionOn('memory'), { ...option, peers })
           const ended = action.then(() => true)
           while (!(await Promise.race([ended, setTimeout(100, false)])))
             await writer.execute.put({ id: 'other', bytes: 1 })

@@ -7,6 +7,7 @@ const goodbye = new Uint8Array(1)
 const noResponders = 503
 const probeIntervalMs = 1_000
 const flushBytes = 1024 * 1024
+const flushDelayMs = 10
 
 /** One end of a connection. */
 export interface LinkOptions extends MessageLinkLimits {
@@ -27,6 +28,7 @@ export function natsLink(nats: NatsConnection, options: LinkOptions): MessageLin
   const { remoteAddress, own, other } = options
   let queuedBytes = 0
   let unflushedBytes = 0
+  let flushing: NodeJS.Timeout | undefined
   const link = new MessageLink({ remoteAddress, send, queuedBytes: () => queuedBytes, end }, options)
   const probing = setInterval(() => send(probe), probeIntervalMs)
   const subscription = nats.subscribe(own, {
@@ -44,8 +46,14 @@ export function natsLink(nats: NatsConnection, options: LinkOptions): MessageLin
     nats.publish(other, message, { reply: own })
     queuedBytes += message.length
     unflushedBytes += message.length
-    if (unflushedBytes < flushBytes) return
-    // The client's buffer has no limit. A round trip shows what has left it, so that MessageLink can enforce its own.
+    if (unflushedBytes >= flushBytes) flush()
+    else if (unflushedBytes > 0) flushing ??= setTimeout(flush, flushDelayMs)
+  }
+
+  /** The client's buffer has no limit. A round trip shows what has left it, so that MessageLink can hold large results back. */
+  function flush(): void {
+    clearTimeout(flushing)
+    flushing = undefined
     const bytes = unflushedBytes
     unflushedBytes = 0
     nats.flush().then(
@@ -61,6 +69,7 @@ export function natsLink(nats: NatsConnection, options: LinkOptions): MessageLin
 
   function release(): void {
     clearInterval(probing)
+    clearTimeout(flushing)
     subscription.unsubscribe()
     link.closed()
   }

@@ -1,16 +1,15 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { systemClock } from '@quorate/base'
-import { responseGateOf } from '@quorate/base/internal'
+import { responseGateOf, ResponseTurns } from '@quorate/transport/internal'
 import { seededRandom } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import { type ApiHandler, type BodyCodec, defineApi, handle, rpcClient, serveRpc } from '@quorate/transport'
 import t, { type Test } from 'tap'
 import { parseAddress } from '../src/address.ts'
 import { BufferedBytes } from '../src/buffered-bytes.ts'
-import { ConnectionGate } from '../src/connection-gate.ts'
 import { tcp } from '../src/index.ts'
-import { ResponseTurns } from '../src/response-turns.ts'
+import { SocketGate } from '../src/socket-gate.ts'
 
 const bytes: BodyCodec<Uint8Array> = {
   byteLength: ({ length }) => length,
@@ -117,7 +116,7 @@ for (const [kind, size] of [
 t.test('a response may fill a frame beside sixteen clients that each leave one unread', async (t) => {
   const frameBytes = 2 ** 24
   const buffered = new BufferedBytes(32 * frameBytes)
-  const gate = new ConnectionGate({
+  const gate = new SocketGate({
     channel: { queuedBytes: 0, allowsBacklog: false },
     turns: new ResponseTurns(),
     buffered,

@@ -11,7 +11,7 @@ export type OutgoingFrame = Uint8Array | readonly Uint8Array[]
 
 /** The identity in a peer's verified certificate. */
 export interface PeerIdentity {
-  /** The distinguished name, the most specific part first, as RFC 4514 writes it: `CN=broker-1,O=Example`. */
+  /** The distinguished name, the most specific part first, such as `CN=broker-1,O=Example`. Unlike RFC 4514, `tcp()` joins the values of one part with ` + `. */
   readonly subject: string
   /** Other names of the same holder, with their kind: `DNS:broker-1.example`, `IP:10.0.0.1`, `URI:spiffe://example/b1`. */
   readonly alternativeNames: readonly string[]
@@ -114,7 +114,7 @@ export interface Transport {
   /**
    * @throws TRANSPORT_REFUSED (no process listens there, so the peer is certainly not running), TRANSPORT_UNREACHABLE (a
    *   timeout, no route, or a close before the handshake: the peer's state is unknown), TRANSPORT_PROTOCOL (the peer speaks
-   *   another protocol), TRANSPORT_ADDRESS_INVALID, or the signal's reason
+   *   another protocol), TRANSPORT_UNTRUSTED (this side refuses the peer's certificate), TRANSPORT_ADDRESS_INVALID, or the signal's reason
    */
   connect(address: Address, options?: { readonly signal?: AbortSignal }): Promise<Connection>
 }

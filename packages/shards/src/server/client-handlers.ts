@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { errorCode } from '@quorate/base'
-import { responseGateOf } from '@quorate/base/internal'
+import { responseGateOf } from '@quorate/transport/internal'
 import type { Broker, ControllerChannel } from '@quorate/broker'
 import { errorMessage } from '@quorate/broker/internal'
 import { addressOfEndPoint } from '@quorate/controller/internal'

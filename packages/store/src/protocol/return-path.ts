@@ -1,5 +1,5 @@
 import { afterOthers } from '@quorate/base'
-import { type ResponseGate, responseGateOf } from '@quorate/base/internal'
+import { type ResponseGate, responseGateOf } from '@quorate/transport/internal'
 import type { RequestContext } from '@quorate/transport'
 import type { Asker } from './asker.ts'
 import { messageType } from './messages/message-type.ts'

@@ -1,3 +1,7 @@
+import { ChannelGate } from '../backpressure/channel-gate.ts'
+import { responseGateOf } from '../backpressure/response-gate.ts'
+import { ResponseTurns } from '../backpressure/response-turns.ts'
+
 /** A connection that a listener accepted. */
 export interface AcceptedConnection {
   /** Resolves when it is closed. */
@@ -8,11 +12,14 @@ export interface AcceptedConnection {
   close(): Promise<void>
 }
 
-/** The connections of one listener, for draining or closing them together. */
+/** The connections of one listener, for draining or closing them together. They also take turns to build large responses. */
 export class AcceptedConnections {
   readonly #open = new Set<AcceptedConnection>()
+  readonly #turns = new ResponseTurns()
 
   add(connection: AcceptedConnection): void {
+    const gate = responseGateOf(connection)
+    if (gate instanceof ChannelGate) gate.join(this.#turns)
     this.#open.add(connection)
     void connection.gone.then(() => this.#open.delete(connection))
   }

@@ -1,4 +1,4 @@
-import { responseGate, responseGateOf } from '@quorate/base/internal'
+import { responseGate, responseGateOf } from '../backpressure/response-gate.ts'
 import { TransportError } from '../errors.ts'
 import type { Peer, RequestHandler } from '../transport.ts'
 import type { AcceptedConnection } from './accepted-connections.ts'
@@ -24,7 +24,8 @@ export class AnsweringEnd implements FrameReceiver, AcceptedConnection {
       trust: () => link.trust(),
       disconnect: (reason) => link.fail(reason),
     }
-    Object.defineProperty(peer, responseGate, { value: responseGateOf(link) })
+    for (const holder of [peer, this])
+      Object.defineProperty(holder, responseGate, { value: responseGateOf(link) })
     this.#incoming = new IncomingRequests({
       peer,
       handler,

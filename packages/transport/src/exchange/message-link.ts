@@ -1,3 +1,6 @@
+import { systemClock } from '@quorate/base'
+import { ChannelGate } from '../backpressure/channel-gate.ts'
+import { responseGate } from '../backpressure/response-gate.ts'
 import { TransportError } from '../errors.ts'
 import type { Address, OutgoingFrame, PeerIdentity } from '../transport.ts'
 import { FrameKind, isFrameKind } from './frame-kind.ts'
@@ -6,6 +9,7 @@ import { copyFrame, frameByteLength } from './outgoing-frame.ts'
 
 /** Bytes before the payload of a message: u8 kind, u32 id, big-endian. */
 const HEADER_BYTES = 5
+const defaultQueueBytes = 64 * 1024 * 1024
 
 /** A message channel, such as a WebSocket, a MessagePort or a data channel. */
 export interface MessageChannelPort {
@@ -14,7 +18,10 @@ export interface MessageChannelPort {
   readonly identity?: PeerIdentity | undefined
   /** Sends one message, in order. The channel takes ownership of `message`. */
   send(message: Uint8Array): void
-  /** Bytes queued for sending, if known. */
+  /**
+   * Bytes of this channel that are queued for sending. With it, a store's large results wait for room instead of filling the queue.
+   * It is polled while they wait. If it does not fall, they wait at most 11 s in all, and then only `maxWriteQueueBytes` applies.
+   */
   readonly queuedBytes?: () => number
   /**
    * Closes the channel after the queued messages, or immediately if `reason` is given. It must then call {@link
@@ -29,7 +36,7 @@ export interface MessageLinkLimits {
   readonly maxFrameBytes: number
   /** Maximum frame size of a peer that is not trusted yet. @default maxFrameBytes */
   readonly maxStrangerFrameBytes?: number | undefined
-  /** Bytes that may be queued for sending; more get TRANSPORT_OVERLOADED. @default 67_108_864 */
+  /** Bytes that may be queued for sending; a request beyond it gets TRANSPORT_OVERLOADED, and a response closes the link. @default 67_108_864 */
   readonly maxWriteQueueBytes?: number
 }
 
@@ -39,6 +46,7 @@ export class MessageLink implements FrameLink {
   readonly #port: MessageChannelPort
   readonly #limits: MessageLinkLimits
   readonly #resolveGone: () => void
+  readonly #gate: ChannelGate | undefined
   #receiver: FrameReceiver | undefined
   #maxReceivedBytes: number
   #ended = false
@@ -53,6 +61,14 @@ export class MessageLink implements FrameLink {
     const { promise, resolve } = Promise.withResolvers<void>()
     this.gone = promise
     this.#resolveGone = resolve
+    if (typeof port.queuedBytes !== 'function') return
+    this.#gate = new ChannelGate({
+      queuedBytes: () => port.queuedBytes!(),
+      maxWriteQueueBytes: limits.maxWriteQueueBytes ?? defaultQueueBytes,
+      link: this,
+      clock: systemClock,
+    })
+    Object.defineProperty(this, responseGate, { value: this.#gate })
   }
 
   get remoteAddress(): Address {
@@ -94,11 +110,12 @@ export class MessageLink implements FrameLink {
   }
 
   send(kind: FrameKind, id: number, payload: OutgoingFrame): void {
-    const { maxFrameBytes, maxWriteQueueBytes = 64 * 1024 * 1024 } = this.#limits
+    const { maxFrameBytes, maxWriteQueueBytes = defaultQueueBytes } = this.#limits
     const bytes = frameByteLength(payload)
     if (bytes > maxFrameBytes) throw tooLarge(bytes, maxFrameBytes)
     const queuedBytes = this.#port.queuedBytes?.() ?? 0
     if (queuedBytes > 0 && queuedBytes + bytes > maxWriteQueueBytes) {
+      if (kind === FrameKind.response) throw this.#overflow(queuedBytes, maxWriteQueueBytes)
       throw new TransportError(
         'TRANSPORT_OVERLOADED',
         `the send queue to ${this.remoteAddress} is full (${queuedBytes} bytes); retry later`,
@@ -127,6 +144,15 @@ export class MessageLink implements FrameLink {
       this.#port.end()
     }
     return this.gone
+  }
+
+  /** The caller of `send` closes the link with this error. The peer sees only a disconnect. */
+  #overflow(queuedBytes: number, maxWriteQueueBytes: number): TransportError {
+    const { remoteAddress } = this
+    const why = `the send queue to ${remoteAddress} is full (${queuedBytes} of ${maxWriteQueueBytes} bytes); the peer reads too slowly`
+    const err = new TransportError('TRANSPORT_OVERLOADED', why)
+    this.#gate?.logger?.warn({ err, remoteAddress }, 'a connection was closed because its send queue is full')
+    return err
   }
 
   #end(reason: Error | undefined): void {

@@ -1,5 +1,6 @@
 import type { Logger } from '@quorate/base'
-import { largeResultBytes, responseGateOf } from '@quorate/base/internal'
+import { largeResultBytes } from '../backpressure/limits.ts'
+import { responseGateOf } from '../backpressure/response-gate.ts'
 import { frameByteLength } from '../exchange/outgoing-frame.ts'
 import type { OutgoingFrame, Peer, RequestContext } from '../transport.ts'
 import { AccessControl, type AccessOptions } from './access-control.ts'
@@ -104,7 +105,7 @@ export class Dispatcher {
       // At once, because the handler may reuse its result.
       const encoded = this.#format.writeAnswer(answer, header, response)
       const gate = responseGateOf(context.peer)
-      if (gate !== undefined && frameByteLength(encoded) >= largeResultBytes) gate.allowBacklog()
+      if (gate !== undefined && frameByteLength(encoded) >= largeResultBytes) gate.allowBacklog(this.#logger)
       return encoded
     } catch (error) {
       const refused = this.#refuse(error, header, context)

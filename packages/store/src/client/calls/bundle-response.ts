@@ -1,5 +1,5 @@
 import { type Cancel, type Clock, Turn } from '@quorate/base'
-import { largeResultBytes } from '@quorate/base/internal'
+import { largeResultBytes } from '@quorate/transport/internal'
 import { payloadBytes } from '../../protocol/frame-limit.ts'
 import { type BundledReply, encodeReplies } from '../../protocol/messages/command-messages.ts'
 import type { Bundle, CommandRequest, Deferral, Reply } from '../../protocol/reply.ts'

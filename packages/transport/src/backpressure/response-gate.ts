@@ -1,8 +1,7 @@
+import type { Logger } from '@quorate/base'
+
 /** The key of the {@link ResponseGate} of a link and of its peer. It is no part of the `Transport` port, which others implement. */
 export const responseGate: unique symbol = Symbol.for('quorate.responseGate')
-
-/** A smaller result never waits for room: the limits on the number of requests bound its memory. */
-export const largeResultBytes = 4_096
 
 /** Backpressure for the responses of one accepted connection. A handler that does not ask it is never held back. */
 export interface ResponseGate {
@@ -29,11 +28,14 @@ export interface ResponseGate {
     signal: AbortSignal,
     freesMemory?: boolean,
   ): Promise<Result>
-  /** Lets responses queue up to the listener's limit, instead of closing the connection at its own. */
-  allowBacklog(): void
+  /**
+   * Lets responses queue up to the listener's limit, instead of closing the connection at its own.
+   * A link whose listener has no such limit tells `logger` when it closes for its own.
+   */
+  allowBacklog(logger: Logger): void
 }
 
-/** Undefined for every transport but `tcp()` with its default framing. */
+/** Only `tcp()` with its default framing, and a `MessageLink` with `queuedBytes`, have one. */
 export function responseGateOf(holder: object): ResponseGate | undefined {
   return (holder as { readonly [responseGate]?: ResponseGate })[responseGate]
 }

@@ -1,14 +1,11 @@
 import { afterOthers } from '@quorate/base'
+import { bytesPerTurn, waitedRequestBytes } from './limits.ts'
 
 /** A connection with requests that wait for room. */
 export interface WaitingConnection {
   /** Builds its next response. @returns false if it has none, or if its peer must read first */
   buildNext(): boolean
 }
-
-const bytesPerTurn = 1_048_576
-/** What a request that has waited counts beside its response, so that many small ones yield too. */
-const requestBytes = 1_024
 
 /**
  * Lets the connections of a listener build their responses in rotation. A response reaches its write queue some promise jobs after
@@ -49,7 +46,7 @@ export class ResponseTurns {
       if (!this.hasRoom) break
       this.#ready.delete(connection)
       if (!connection.buildNext()) continue
-      this.count(requestBytes)
+      this.count(waitedRequestBytes)
       this.#ready.add(connection)
     }
     this.#isRunning = false

@@ -1,0 +1,73 @@
+import { type Cancel, type Clock, isInstance, type Logger } from '@quorate/base'
+import { ConnectionGate } from './connection-gate.ts'
+import { channelSteps } from './limits.ts'
+import { ResponseTurns } from './response-turns.ts'
+
+/** Dependencies of a {@link ChannelGate}. */
+export interface ChannelGateOptions {
+  readonly queuedBytes: () => number
+  readonly maxWriteQueueBytes: number
+  readonly link: { readonly ended: boolean; fail(reason: Error): void }
+  readonly clock: Pick<Clock, 'setTimer'>
+}
+
+/**
+ * The gate of a message channel. A channel has no drain event, so its count is polled while it is too high.
+ *
+ * That count may be stale, or include other traffic, and then never falls. It cannot be told from the count of a peer that does not
+ * read, so the gate gives way in {@link channelSteps}, until only the link's hard limit remains.
+ */
+export class ChannelGate extends ConnectionGate {
+  /** The logger of the RPC server that responds on this link. */
+  logger: Logger | undefined
+  readonly #options: ChannelGateOptions
+  #step = 0
+  #maxBytes: number
+  #cancelPoll: Cancel | undefined
+
+  constructor(options: ChannelGateOptions) {
+    super(new ResponseTurns())
+    this.#options = options
+    this.#maxBytes = options.maxWriteQueueBytes * channelSteps[0].share
+  }
+
+  /** A channel cannot stop reading. So the waiting requests count towards the server's limit when a full connection sends another. */
+  override get waitingAtListener(): number {
+    return this.isFull ? 0 : super.waitingAtListener
+  }
+
+  get isBlocked(): boolean {
+    if (this.#cancelPoll === undefined) this.#watch(Infinity, 0)
+    return this.#cancelPoll !== undefined
+  }
+
+  allowBacklog(logger: Logger): void {
+    this.logger = logger
+  }
+
+  /** Counts polls instead of time, because a queue cannot shrink while this process is busy. */
+  #watch(leastBytes: number, stillMs: number): void {
+    const { queuedBytes, maxWriteQueueBytes, link, clock } = this.#options
+    const step = channelSteps[this.#step]
+    if (step === undefined || link.ended) return
+    const bytes = queuedBytes()
+    if (!(bytes > this.#maxBytes)) return
+    if (bytes < leastBytes || stillMs < step.patienceMs) {
+      const nextMs = step.pollMs + (bytes < leastBytes ? 0 : stillMs)
+      this.#cancelPoll = clock.setTimer(step.pollMs, () => this.#poll(Math.min(bytes, leastBytes), nextMs))
+      return
+    }
+    const share = channelSteps[++this.#step]?.share ?? 1
+    this.#maxBytes = bytes + (maxWriteQueueBytes - bytes) * share
+  }
+
+  #poll(leastBytes: number, stillMs: number): void {
+    this.#cancelPoll = undefined
+    try {
+      this.#watch(leastBytes, stillMs)
+      if (this.#cancelPoll === undefined) this.sent()
+    } catch (error) {
+      this.#options.link.fail(isInstance(error, Error) ? error : new Error(String(error)))
+    }
+  }
+}

@@ -1,0 +1,26 @@
+/** The limits of the backpressure for responses, on every transport that has it. */
+
+/** A smaller result never waits for room: the limits on the number of requests bound its memory. */
+export const largeResultBytes = 4_096
+/** A listener yields to the event loop after it has built this many bytes of responses. */
+export const bytesPerTurn = 1_048_576
+/** What a request that has waited counts beside its response, so that many small ones yield too. */
+export const waitedRequestBytes = 1_024
+/** The share of `maxWriteQueueBytes` at which responses wait. TCP stops reading only at a half, so Raft's requests still arrive. */
+export const queueShare = 1 / 32
+/** What a connection may queue however much the others hold. A peer that does not read therefore delays no other. */
+export const ownBytes = 65_536
+/** Beyond this many waiting requests on a listener, a connection is full once it has {@link ownWaiting}. */
+export const maxWaiting = 8_192
+export const ownWaiting = 64
+
+/**
+ * How a message channel's queue is watched. In each step, responses wait once they fill `share` of the room that the queue had when the
+ * step began. The next step begins when the queue has not shrunk for `patienceMs`. After the last, no response waits.
+ * A count that is a little too high thus costs one short wait, and a peer that is only slow keeps its connection.
+ */
+export const channelSteps = [
+  { share: queueShare, pollMs: 1, patienceMs: 50 },
+  { share: 1 / 8, pollMs: 4, patienceMs: 500 },
+  { share: 1 / 2, pollMs: 16, patienceMs: 10_000 },
+] as const

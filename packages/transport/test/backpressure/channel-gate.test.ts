@@ -1,0 +1,63 @@
+import { manualClock } from '@quorate/base/testing'
+import t from 'tap'
+import { ChannelGate } from '../../src/backpressure/channel-gate.ts'
+import { maxWaiting } from '../../src/backpressure/limits.ts'
+import { ResponseTurns } from '../../src/backpressure/response-turns.ts'
+
+const { signal } = new AbortController()
+
+function gateOf(queuedBytes: () => number) {
+  const clock = manualClock()
+  const link = {
+    ended: false,
+    reasons: [] as Error[],
+    fail: (reason: Error) => void link.reasons.push(reason),
+  }
+  const gate = new ChannelGate({ queuedBytes, maxWriteQueueBytes: 32_000, link, clock })
+  /** The milliseconds that a response waits. */
+  const waitMs = async () => {
+    const startMs = clock.now()
+    return clock.settle(gate.wait(() => clock.now() - startMs, signal))
+  }
+  return { gate, link, clock, waitMs }
+}
+
+t.test(
+  'a count that never falls delays one response, and each rise delays one more, three times at most',
+  async (t) => {
+    let bytes = 0
+    const { waitMs } = gateOf(() => bytes)
+    const waits = []
+    for (bytes of [1_000, 1_001, 1_001, 10_000, 10_000, 30_000, 30_000, 31_999]) waits.push(await waitMs())
+    t.same(waits, [0, 50, 0, 500, 0, 10_000, 0, 0])
+  },
+)
+
+t.test('a queue that shrinks slowly keeps its limit', async (t) => {
+  const { waitMs, clock } = gateOf(() => 2_000 - Math.floor(clock.now() / 40) * 10)
+  t.equal(await waitMs(), 4_000)
+})
+
+t.test('a count that throws closes the link', async (t) => {
+  const error = new Error('no socket')
+  let calls = 0
+  const { gate, link, clock } = gateOf(() => {
+    if (calls++ > 0) throw error
+    return 2_000
+  })
+  t.ok(gate.isBlocked)
+  await clock.advance(1)
+  t.same(link.reasons, [error])
+})
+
+t.test("waiting requests use up the server's limit only for the connection that has too many", async (t) => {
+  const turns = new ResponseTurns()
+  const [flooded, other] = [gateOf(() => 2_000).gate, gateOf(() => 0).gate]
+  const waitAt = (count: number) =>
+    Array.from({ length: count }, () => flooded.wait(() => undefined, new AbortController().signal))
+  void waitAt(1)
+  for (const gate of [flooded, other]) gate.join(turns)
+  t.same([flooded.waitingAtListener, other.waitingAtListener], [1, 1])
+  void waitAt(maxWaiting - 1)
+  t.same([flooded.waitingAtListener, other.waitingAtListener], [0, maxWaiting])
+})
