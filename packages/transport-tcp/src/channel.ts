@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { type ResponseGate, responseGate } from '@quorate/base/internal'
+import { type ResponseGate, responseGate } from '@quorate/transport/internal'
 import { FrameKind, frameByteLength, TransportError } from '@quorate/transport'
 import type { Address, FrameLink, OutgoingFrame, PeerIdentity } from '@quorate/transport'
 import { disconnected } from './errors.ts'

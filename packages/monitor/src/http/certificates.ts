@@ -4,6 +4,7 @@ import { isInstance } from '@quorate/base'
 import { tlsTraitsOf } from '@quorate/base/internal'
 import type { Authentication, Principal, Transport } from '@quorate/transport'
 import { peerIdentity } from '@quorate/transport-tcp'
+import { expireTickets } from '@quorate/transport-tcp/internal'
 
 /** How one of the node's listeners maps certificates to principals. */
 export interface CertificateRule {
@@ -25,6 +26,7 @@ export function keepClientChains(server: Server): void {
   const presented = new WeakMap<TLSSocket, readonly X509Certificate[] | undefined>()
   // A resumed session has only the client's own certificate, so the chains are kept by its fingerprint.
   const resumable = new Map<string, readonly X509Certificate[]>()
+  const relyOn = expireTickets(server)
   server.on('keylog', (_, socket) => {
     if (presented.has(socket)) return
     presented.set(socket, undefined)
@@ -36,6 +38,7 @@ export function keepClientChains(server: Server): void {
     const fingerprint = socket.authorized ? socket.getPeerX509Certificate()?.fingerprint256 : undefined
     if (fingerprint === undefined) return
     const chain = presented.get(socket)
+    if (!socket.isSessionReused()) relyOn(chain ?? chainOf(socket.getPeerCertificate(true)))
     if (chain !== undefined) {
       if (resumable.size >= maxResumableClients) {
         // No session may outlive its chain.

@@ -3,9 +3,10 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
-import { errorCode, type Logger } from '@quorate/base'
+import { errorCode, type Logger, systemClock } from '@quorate/base'
 import { type Address, TransportError } from '@quorate/transport'
 import type { TlsCredentials } from '@quorate/transport-tcp'
+import { anchorsChangeAtMs, withAnchors } from '@quorate/transport-tcp/internal'
 import { joinAddress } from './address.ts'
 import type { Reply } from './access.ts'
 import { Connections } from './connections.ts'
@@ -109,7 +110,7 @@ function secureServer(
       cert,
       key,
       passphrase,
-      ca: authorities ?? [],
+      ca: authorities === undefined ? [] : withAnchors(authorities),
       minVersion,
       ciphers: 'ECDHE+AESGCM:ECDHE+CHACHA20',
       secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
@@ -122,6 +123,7 @@ function secureServer(
     return credentials
   }
   let current = read()
+  let inUse = { credentials: current, untilMs: anchorsChangeAtMs(current.authorities) }
   const server = createSecureServer({
     ...contextOf(current),
     maxHeaderSize,
@@ -129,10 +131,16 @@ function secureServer(
     rejectUnauthorized: false,
   })
   if (current.authorities !== undefined) keepClientChains(server)
+  const use = (credentials: TlsCredentials): void => {
+    const untilMs = anchorsChangeAtMs(credentials.authorities)
+    server.setSecureContext(contextOf(credentials))
+    inUse = { credentials, untilMs }
+  }
   server.prependListener('connection', () => {
     try {
+      if (systemClock.wallTime() >= inUse.untilMs) use(inUse.credentials)
       const latest = read()
-      if (latest !== current) server.setSecureContext(contextOf((current = latest)))
+      if (latest !== current) use((current = latest))
     } catch (err) {
       logger.warn(
         { code: 'TRANSPORT_RENEWAL_FAILED', err },

@@ -12,6 +12,7 @@ import {
 } from '@quorate/kafka-protocol/codec'
 import { SaslAuthenticate, SaslHandshake } from '@quorate/kafka-protocol/messages'
 import type { Address, LoginCredentials } from '@quorate/transport'
+import { withAnchors } from '@quorate/transport-tcp/internal'
 import { splitAddress } from '../config/address.ts'
 import { RefusedError, ServerError } from '../errors.ts'
 import type { ClientSettings } from './cluster-access.ts'
@@ -44,7 +45,8 @@ export class KafkaConnection {
             host,
             port,
             ...(isIP(host) === 0 && { servername: host }),
-            ca: read(tls.authorities),
+            ca:
+              tls.authorities === undefined ? undefined : withAnchors(readFileSync(tls.authorities, 'utf8')),
             cert: read(tls.certificate),
             key: read(tls.key),
             passphrase: tls.keyPassword,

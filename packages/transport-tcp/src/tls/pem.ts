@@ -96,7 +96,7 @@ export function certificatesIn(text: string = ''): X509Certificate[] {
   return (text.match(certificateBlock) ?? []).map((block) => new X509Certificate(block))
 }
 
-function validityOf({ validFrom, validTo }: X509Certificate): Validity {
+export function validityOf({ validFrom, validTo }: X509Certificate): Validity {
   return { fromMs: Date.parse(validFrom), untilMs: Date.parse(validTo) }
 }
 
@@ -116,7 +116,7 @@ function keyFault(key: string, passphrase: string | undefined): string | undefin
   }
 }
 
-function certificatesFault(text: string): string | undefined {
+export function certificatesFault(text: string): string | undefined {
   const blocks = text.match(certificateBlock) ?? []
   if (blocks.length === 0) return 'contains no PEM certificate (DER, PKCS #12 and JKS must be converted)'
   const damaged = blocks.findIndex((block) => !isCertificate(block))

@@ -1,8 +1,14 @@
+import type { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
-import { createServer, type TLSSocket } from 'node:tls'
+import { createServer, type Server, type TLSSocket } from 'node:tls'
 import type { Logger } from '@quorate/base'
 import { contextOptions, currentCredentials, type NewestCredentials } from './credentials.ts'
 import type { ResolvedTlsOptions } from './options.ts'
+import { certificatesIn } from './pem.ts'
+import { expireTickets } from './tickets.ts'
+
+/** OpenSSL verifies no longer chain. */
+const maxChainLength = 102
 
 /** Options of {@link secureListener}. */
 export interface SecureListenerOptions {
@@ -34,6 +40,11 @@ export function secureListener(
     rejectUnauthorized: tls.requireClientCertificate,
     handshakeTimeout: handshakeTimeoutMs,
   })
+  let authorities = certificatesIn(credentials.authorities)
+  if (credentials.authorities !== undefined) {
+    const relyOn = expireTickets(server)
+    onClientChain(server, (chain) => relyOn([...chain, ...authorities]))
+  }
   server.on('secureConnection', onSecure)
   server.on('tlsClientError', (err, socket) => {
     const { remoteAddress, authorizationError } = socket
@@ -46,8 +57,29 @@ export function secureListener(
     const current = newest.get()
     if (current !== credentials) {
       credentials = current
+      authorities = certificatesIn(current.authorities)
       server.setSecureContext(contextOptions(current, tls.minVersion))
     }
     server.emit('connection', socket)
   }
+}
+
+/** Node.js drops a client's intermediates before it emits `secureConnection`. `keylog` is the only earlier event that has the socket. */
+function onClientChain(server: Server, listener: (chain: readonly X509Certificate[]) => void): void {
+  const seen = new WeakSet<TLSSocket>()
+  const report = (socket: TLSSocket): void => {
+    const chain: X509Certificate[] = []
+    let next = socket.isSessionReused() ? undefined : socket.getPeerX509Certificate()
+    for (; next !== undefined && chain.length < maxChainLength; next = next.issuerCertificate)
+      chain.push(next)
+    if (chain.length > 0) listener(chain)
+  }
+  server.on('keylog', (_, socket) => {
+    if (!seen.has(socket)) socket.prependOnceListener('secure', () => report(socket))
+    seen.add(socket)
+  })
+  // A runtime without that event still has the client's own certificate.
+  server.on('secureConnection', (socket) => {
+    if (!seen.has(socket)) report(socket)
+  })
 }

@@ -1,0 +1,40 @@
+/**
+ * OpenSSL ends a path only at a root, so a bundle without one would verify nothing. Its intermediates therefore become trust anchors.
+ * A bundle with a root or with trust settings stays as it is, because an intermediate whose root was removed must not regain trust.
+ */
+import type { X509Certificate } from 'node:crypto'
+import { systemClock } from '@quorate/base'
+import { certificatesFault, certificatesIn, validityOf } from './pem.ts'
+
+/** OpenSSL's trust settings for `serverAuth` and `clientAuth`, which follow a certificate. A TLS server ignores `allowPartialTrustChain`. */
+const trustSettings = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex')
+
+/** `bundle` as the option `ca`. OpenSSL does not check the validity of such an anchor, so the result holds until {@link anchorsChangeAtMs}. */
+export function withAnchors(bundle: string): string {
+  const nowMs = systemClock.wallTime()
+  const anchors = intermediatesOf(bundle)
+    .filter((each) => validityOf(each).fromMs <= nowMs && nowMs < validityOf(each).untilMs)
+    .map(({ raw }) =>
+      Buffer.concat([raw, trustSettings])
+        .toString('base64')
+        .replaceAll(/.{1,64}/g, '$&\n'),
+    )
+    .map((lines) => `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}-----END TRUSTED CERTIFICATE-----\n`)
+  // OpenSSL keeps the first copy of a certificate. Other runtimes may skip trust settings.
+  return anchors.length === 0 ? bundle : anchors.join('') + bundle
+}
+
+/** The wall time at which the next anchor of `bundle` expires or becomes valid, or Infinity. */
+export function anchorsChangeAtMs(bundle: string | undefined): number {
+  const nowMs = systemClock.wallTime()
+  const times = intermediatesOf(bundle).flatMap((each) => Object.values(validityOf(each)) as number[])
+  return Math.min(...times.filter((timeMs) => timeMs > nowMs))
+}
+
+function intermediatesOf(bundle: string | undefined): X509Certificate[] {
+  // The monitor passes on whatever Node.js accepts, such as a Buffer or a list.
+  const text = [bundle ?? []].flat().join('\n')
+  if (text.includes('BEGIN TRUSTED') || certificatesFault(text) !== undefined) return []
+  const all = certificatesIn(text)
+  return all.some(({ subject, issuer }) => subject === issuer) ? [] : all.filter(({ ca }) => ca)
+}
