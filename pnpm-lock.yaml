@@ -15,6 +15,9 @@ catalogs:
     '@nats-io/transport-node':
       specifier: 3.5.0
       version: 3.5.0
+    '@noble/hashes':
+      specifier: ^1.8.0
+      version: 1.8.0
     '@node-rs/crc32':
       specifier: ^1.10.8
       version: 1.10.8
@@ -606,6 +609,9 @@ importers:
 
   examples/transport-websocket:
     dependencies:
+      '@noble/hashes':
+        specifier: 'catalog:'
+        version: 1.8.0
       '@quorate/store':
         specifier: workspace:^
         version: link:../../packages/store
@@ -631,6 +637,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2

@@ -21,6 +21,7 @@ catalog:
   '@event-driven-io/emmett': 0.42.0
   '@grpc/grpc-js': ^1.14.7
   '@nats-io/transport-node': 3.5.0
+  '@noble/hashes': ^1.8.0
   '@node-rs/crc32': ^1.10.8
   '@opentelemetry/api': ^1.10.0
   '@opentelemetry/context-async-hooks': ^3.1.2

@@ -25,6 +25,8 @@ export async function bundleForBrowser(source: Pick<BuildOptions, 'entryPoints' 
     inject: [join(folder, 'node-globals.ts')],
     plugins: [withoutNode],
     bundle: true,
+    minify: true,
+    keepNames: true,
     format: 'esm',
     write: false,
   })
