@@ -4,7 +4,9 @@ import { RpcError, TransportError } from '../src/index.ts'
 t.test(
   'the TransportError of another copy of the package is one, but no instance of a subclass',
   async (t) => {
-    const copy = (await import(`../src/errors.ts?${'copy'}`)) as { TransportError: typeof TransportError }
+    const copy = (await import(new URL('../src/errors.ts?copy', import.meta.url).href)) as {
+      TransportError: typeof TransportError
+    }
     t.not(copy.TransportError, TransportError)
     class Own extends TransportError {}
     const renamed = Object.assign(new Own('TRANSPORT_REFUSED', ''), { name: 'Own' })
