@@ -7,6 +7,7 @@ import { Keys, slot, volumeLog } from '../format/keys.ts'
 import type { Scope } from '../format/keys.ts'
 import { ByteWriter } from '../format/varint.ts'
 import { extentsOf } from '../storage/log-state.ts'
+import { KnownEnds } from './known-ends.ts'
 import { StoredLog } from './stored-log.ts'
 import { encodeEntry, encodeSummary } from './summary-codec.ts'
 import type { LogEntry } from './summary-codec.ts'
@@ -33,6 +34,7 @@ export class Volume {
   readonly database: LogDatabase
   readonly scope: Scope
   readonly keys: Keys
+  readonly knownEnds = new KnownEnds()
   /** In order of id. */
   readonly logs = new Map<string, StoredLog>()
   /** In order of number. */
