@@ -1,11 +1,28 @@
-/** The CPU time of the public `foldRecords` and `applyDelta`. The target for `--release` refers to 0.10. */
+/** The CPU time of the public `foldRecords` and `applyDelta`, beside Apache Kafka, or with `--release` beside that checkout. The target refers to 0.11. */
 import { join } from 'node:path'
-import { compareWithRelease } from './report/job-costs.ts'
-import type { Benchmark } from './table.ts'
+import { measureKafkaFold } from './metadata/kafka-image.ts'
+import type { JobCosts } from './report/job-costs.ts'
+import { takeTurns } from './report/turns.ts'
+import { type Benchmark, paired, repeated } from './table.ts'
 
-export const benchmark: Benchmark = (options) =>
-  compareWithRelease(
-    options,
-    { script: join(import.meta.dirname, 'metadata', 'fold-process.ts'), args: [] },
-    { 'fold and apply one IsrChange': 0.5 },
-  )
+const script = join(import.meta.dirname, 'metadata', 'fold-process.ts')
+
+export const benchmark: Benchmark = async function* ({ runs, release }) {
+  for (const partitions of [10, 100]) {
+    const side = { script, args: [`${partitions}`] }
+    const results = await repeated<(JobCosts | undefined)[]>(runs, async () =>
+      release === undefined
+        ? [...(await takeTurns<JobCosts>([side])), await measureKafkaFold(partitions)]
+        : takeTurns<JobCosts>([side, { ...side, checkout: release }]),
+    )
+    for (const job of ['one IsrChange', '100 at once'])
+      yield {
+        row: `topics of ${partitions} partitions: ${job}`,
+        unit: 'µs of CPU',
+        peer: release === undefined ? 'Apache Kafka' : 'the earlier release',
+        ...paired(results.map(([ours, theirs]) => [ours![job]!, theirs?.[job] ?? NaN])),
+        promise: 'at most',
+        ...(release !== undefined && job === 'one IsrChange' && { target: 0.7 }),
+      }
+  }
+}

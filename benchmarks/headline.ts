@@ -1,21 +1,16 @@
 /**
- * The shapes that the README shows, each beside its peer. `--only` selects a group. `--seconds` scales the phases that last a fixed
+ * The README's rows that no other benchmark has, each beside its peer. `--only` selects a group. `--seconds` scales the phases that last a fixed
  * time, and the sizes of `produce`. docs/performance/headline.md has the methods.
  */
 import { appendsBesidePostgresql } from './event-store/emmett.ts'
 import { appendsBesideSqlite } from './event-store/orders/rows.ts'
 import { latencyRows, produceRows } from './headline/brokers.ts'
 import { failoverRows } from './headline/failover.ts'
-import { foldRows, logRows } from './headline/pipeline.ts'
 import { loadRows, memoryRows } from './headline/tables.ts'
-import { headlineCommits } from './quorum.ts'
 import type { Benchmark } from './table.ts'
 
 const groups: Readonly<Record<string, Benchmark>> = {
-  log: logRows,
-  raft: headlineCommits,
   failover: failoverRows,
-  fold: foldRows,
   memory: memoryRows,
   rows: loadRows,
   events: appendsBesideSqlite,

@@ -8,7 +8,7 @@ import { appendRate, bareGroupCommitRate, datasyncRate, putRate, setAppendRate }
 import type { Load } from './log/loads.ts'
 import { largeLog, manyLogs } from './log/opening.ts'
 import { sequentialRead, tailingLatency } from './log/reading.ts'
-import { median } from './table.ts'
+import { paired, repeated } from './table.ts'
 import type { Benchmark, Row } from './table.ts'
 
 interface AppendLoad extends Load {
@@ -92,11 +92,5 @@ async function compared(
   ours: () => Promise<number>,
   theirs: () => Promise<number>,
 ): Promise<Row> {
-  const values: number[] = []
-  const peerValues: number[] = []
-  for (let run = 0; run < runs; run += 1) {
-    peerValues.push(await theirs())
-    values.push(await ours())
-  }
-  return { ...about, value: median(values), peerValue: median(peerValues) }
+  return { ...about, ...paired(await repeated(runs, async () => [await ours(), await theirs()] as const)) }
 }

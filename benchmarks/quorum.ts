@@ -17,7 +17,7 @@ type Start = (directory: string) => Promise<Loadable>
 /** The figure of each load, by the number of proposals in flight. */
 type Loads = readonly (readonly [inFlight: number, figure: keyof LoadResult])[]
 
-const allLoads: Loads = [
+const loads: Loads = [
   [1, 'p50Ms'],
   [64, 'commitsPerSecond'],
   [1_000, 'commitsPerSecond'],
@@ -59,19 +59,11 @@ export const benchmark: Benchmark = async function* (options) {
       peerValue: 150_000,
       target: 1,
     }
-  for (const comparison of comparisons) yield* await compare(comparison, allLoads, options)
-}
-
-/** The README's rows: one commit inside the leader, and 64 in flight from a client. */
-export const headlineCommits: Benchmark = async function* (options) {
-  const [insideLeader, fromClient] = comparisons
-  yield* await compare(insideLeader, [[1, 'p50Ms']], options)
-  yield* await compare(fromClient, [[64, 'commitsPerSecond']], options)
+  for (const comparison of comparisons) yield* await compare(comparison, options)
 }
 
 function compare(
   { where, method, peer, program, startPeer, targets }: (typeof comparisons)[number],
-  loads: Loads,
   { runs, seconds, release }: BenchmarkOptions,
 ): Promise<Row[]> {
   const startOurs =
@@ -88,7 +80,7 @@ function compare(
       starts.push((path) => startPeer(binary, path))
     }
     const results = await repeated(runs, () =>
-      inDirectory((path) => measure(starts, loads, path, seconds), directory),
+      inDirectory((path) => measure(starts, path, seconds), directory),
     )
     const { p50, rate } = release === undefined ? targets : { p50: 1.1, rate: 0.9 }
     return loads.map(([inFlight, figure], index): Row => {
@@ -105,12 +97,7 @@ function compare(
 }
 
 /** @returns for each load and each quorum, the mean of its turns */
-async function measure(
-  starts: readonly Start[],
-  loads: Loads,
-  directory: string,
-  seconds: number,
-): Promise<number[][]> {
+async function measure(starts: readonly Start[], directory: string, seconds: number): Promise<number[][]> {
   const quorums: Loadable[] = []
   try {
     for (const [index, start] of starts.entries()) quorums.push(await start(join(directory, `${index}`)))

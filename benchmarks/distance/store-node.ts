@@ -11,7 +11,7 @@ export interface NodeTask {
   readonly path: string
   readonly listen: string
   readonly peers: Readonly<Record<number, string>>
-  readonly raft: { readonly pipelinesFetches: boolean }
+  readonly raft: { readonly pipelinesFetches: boolean; readonly fetchTimeoutMs?: number }
   readonly http: string
 }
 

@@ -22,6 +22,8 @@ export interface Site {
   readonly route: (address: string) => Promise<string>
   /** Ends the processes. */
   readonly stack: AsyncDisposableStack
+  /** How long a follower waits for its leader. etcd then also gets pre-votes, as a store has. @default each system's own */
+  readonly timeoutMs?: number
 }
 
 const value = 'v'.repeat(100)
@@ -32,7 +34,14 @@ export async function startStore(site: Site, pipelinesFetches: boolean): Promise
   const peers = Object.fromEntries(places.map(({ id, distant }) => [id, distant]))
   const nodes = places.map(({ id, listen, http }) => {
     const home = join(site.directory, `${pipelinesFetches ? 'pipelined' : 'default'}-${id}`)
-    const task = { id, path: join(home, 'data'), listen, peers, http, raft: { pipelinesFetches } }
+    const task = {
+      id,
+      path: join(home, 'data'),
+      listen,
+      peers,
+      http,
+      raft: { pipelinesFetches, ...(site.timeoutMs && { fetchTimeoutMs: site.timeoutMs }) },
+    }
     return site.stack.use(
       new Process<NodeOperations, NodeTask>(join(import.meta.dirname, 'store-node.ts'), home, { task }),
     )
@@ -61,6 +70,7 @@ export async function startEtcd(
       'listen-peer-urls': `http://${listen}`,
       'initial-advertise-peer-urls': `http://${distant}`,
       'initial-cluster': places.map((place) => `m${place.id}=http://${place.distant}`).join(','),
+      ...(site.timeoutMs && { 'election-timeout': site.timeoutMs, 'pre-vote': true }),
     }
     const flags = Object.entries(options).map(([name, setting]) => `--${name}=${setting}`)
     const member = launch([program, ...flags], { stdio: 'ignore' })

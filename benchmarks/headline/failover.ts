@@ -8,16 +8,20 @@ const warmUpWrites = 200
 const writeIntervalMs = 10
 const limitMs = 30_000
 
-/** A store beside etcd, both with their default timeouts. Each fault meets a new cluster. */
+/** A store beside etcd, with equal timeouts: etcd's default, and then the store's. Each fault meets a new cluster. */
 export const failoverRows: Benchmark = async function* ({ runs }) {
   const etcd = findEtcd()
-  for (const signal of ['SIGKILL', 'SIGSTOP'] as const) {
+  for (const [signal, timeoutMs] of [
+    ['SIGKILL', 1_000],
+    ['SIGSTOP', 1_000],
+    ['SIGSTOP', 2_000],
+  ] as const) {
     const pairs = await repeated<[number, number]>(runs, async () => [
-      await failoverMs((site) => startStore(site, false), signal),
-      etcd === undefined ? NaN : await failoverMs((site) => startEtcd(site, etcd), signal),
+      await failoverMs((site) => startStore({ ...site, timeoutMs }, false), signal),
+      etcd === undefined ? NaN : await failoverMs((site) => startEtcd({ ...site, timeoutMs }, etcd), signal),
     ])
     yield {
-      row: `from ${signal} of the leader to the next commit`,
+      row: `from ${signal} of the leader to the next commit, timeouts of ${timeoutMs / 1_000} s`,
       unit: 'ms',
       peer: 'etcd',
       ...paired(pairs),

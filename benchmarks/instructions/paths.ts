@@ -8,6 +8,7 @@ import { accounts, bookingOf } from '../event-store/accounts.ts'
 import { callsOf, openOrders } from '../event-store/orders/on-quorate.ts'
 import { appendOf, idOf } from '../event-store/orders/workload.ts'
 import { openInProcess } from '../quorum/in-process.ts'
+import { onLog, type RecordStore } from '../log/record-stores.ts'
 import { fillStore } from '../store/fill-table.ts'
 import { catalogueOnDisk, coveredCatalogue, mixed, workloads } from '../store/tables.ts'
 
@@ -35,6 +36,7 @@ const storedEvents = 5_000
 const streamLength = 10
 const customers = storedEvents / streamLength
 const storedRows = 10_000
+const loggedRecords = 20_000
 
 async function appends(place: Place): Promise<Operations> {
   const store = await openOrders({ ...place, ...patient })
@@ -70,6 +72,14 @@ async function ranges(place: Place, definition: typeof catalogueOnDisk): Promise
     const from = mixed(index, 1) % 90_000_000
     return () => assert.equal([...bySize.range({ from, limit: 100 } as never)].length, 100)
   }
+}
+
+/** A log that has had a random read. That frees a buffer, after which V8 checks every buffer for that. */
+async function readLog(path: string): Promise<RecordStore> {
+  const records = await onLog(path)
+  for (let count = 0; count < loggedRecords; count += 1_000) await records.append(1_000)
+  await records.read(1, 1)
+  return records
 }
 
 async function forwarded({ path, clock }: Place): Promise<Operations> {
@@ -160,6 +170,25 @@ export const paths: Readonly<Record<string, Path>> = {
     callers: 1,
     sizes: [600, 300],
     open: (place) => ranges(place, coveredCatalogue),
+  },
+  'log-append': {
+    row: 'append to the log, 64 callers',
+    callers: 64,
+    sizes: [32_000, 32_000],
+    async open({ path }) {
+      const records = await readLog(path)
+      return () => () => records.append(1)
+    },
+  },
+  'log-replay': {
+    row: 'replay of the log, for each record',
+    callers: 1,
+    sizes: [10, 10],
+    items: loggedRecords,
+    async open({ path }) {
+      const records = await readLog(path)
+      return () => () => records.replay()
+    },
   },
   commit: {
     row: 'Raft commit on three voters, 1 in flight',

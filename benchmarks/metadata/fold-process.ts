@@ -1,12 +1,12 @@
-/** One side of the benchmark "fold". */
+/** One side of the benchmark "fold": `fold-process.ts PARTITIONS`, with the number of each topic. */
 import assert from 'node:assert/strict'
 import { createDeltaApplier, type LocalChanges } from '@quorate/broker/delta-applier'
 import { type ControllerRecord, emptyImage, foldRecords } from '@quorate/controller/fold'
 import { jobCost } from '../report/job-costs.ts'
 import { finish } from '../report/turns.ts'
 
-const topics = 1000
-const partitionsPerTopic = 100
+const partitionsPerTopic = Number(process.argv[2])
+const topics = 100_000 / partitionsPerTopic
 const state = { replicas: [1, 2, 3], isr: [1, 2, 3], leader: 1, leaderEpoch: 0, partitionEpoch: 0 }
 
 let image = emptyImage()
@@ -34,10 +34,8 @@ for (let topic = 0; topic < topics; topic++) {
   await foldAndApply(records)
 }
 const costs = {
-  'fold and apply one IsrChange': await jobCost(10_000, () => foldAndApply([isrChange()])),
-  'fold and apply 100 at once': await jobCost(100, () =>
-    foldAndApply(Array.from({ length: 100 }, isrChange)),
-  ),
+  'one IsrChange': await jobCost(10_000, () => foldAndApply([isrChange()])),
+  '100 at once': await jobCost(100, () => foldAndApply(Array.from({ length: 100 }, isrChange))),
 }
 assert.equal(published, written)
 finish(costs)

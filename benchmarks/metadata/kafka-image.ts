@@ -4,6 +4,7 @@ import { promisify } from 'node:util'
 // What compiles programs of Kafka's is no part of any API.
 import { compileJava } from '../../packages/controller/test/oracle/java.ts'
 import { isInstalled } from '../report/installed.ts'
+import type { JobCosts } from '../report/job-costs.ts'
 
 /** What Apache Kafka's image came to. */
 export interface KafkaImage {
@@ -17,13 +18,21 @@ export interface KafkaImage {
   readonly snapshotSeconds: number
 }
 
-const program = join(import.meta.dirname, '..', 'peers', 'kafka', 'KafkaImage.java')
-
 /** Measures Kafka's image of so many topics with ten partitions each. @returns undefined if there is no Java */
-export async function measureKafkaImage(topics: number): Promise<KafkaImage | undefined> {
+export function measureKafkaImage(topics: number): Promise<KafkaImage | undefined> {
+  return run('KafkaImage', topics)
+}
+
+/** Kafka's side of the benchmark "fold", with so many partitions in each topic. @returns undefined if there is no Java */
+export function measureKafkaFold(partitions: number): Promise<JobCosts | undefined> {
+  return run('KafkaFold', partitions)
+}
+
+async function run<Result>(name: string, size: number): Promise<Result | undefined> {
   const peer = { peer: 'Apache Kafka', needs: 'JDK 17 or newer and Maven' }
   if (!isInstalled('javac', peer) || !isInstalled('mvn', peer)) return undefined
+  const program = join(import.meta.dirname, '..', 'peers', 'kafka', `${name}.java`)
   const options = ['-Xmx4g', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', '-cp', compileJava([program])]
-  const { stdout } = await promisify(execFile)('java', [...options, 'KafkaImage', String(topics)])
-  return JSON.parse(stdout) as KafkaImage
+  const { stdout } = await promisify(execFile)('java', [...options, name, String(size)])
+  return JSON.parse(stdout) as Result
 }
