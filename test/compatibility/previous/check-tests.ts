@@ -93,6 +93,7 @@ async function runAll(): Promise<void> {
       const path = join(scratch, `report-${index}.json`)
       const env = {
         ...process.env,
+        QUORATE_TEST_ARRAY_PREFIXES: '1',
         NODE_COMPILE_CACHE: join(scratch, 'cache'),
         QUORATE_TEST_REPORT: path,
         QUORATE_TEST_DAY: days[file],
