@@ -39,7 +39,7 @@ t.test('flags are set, raised and removed over HTTP, and whoever watches is told
   t.same(await call('GET', '/flags'), [200, [{ name: 'dark mode', percent: 25 }]])
   t.match(await call('PUT', '/flags/dark', { percent: 101 }), [400, /percent/])
   t.match(await call('POST', '/flags/none/raise', { by: 1 }), [404, /unknown/])
-  t.match(await call('GET', '/nothing'), [404])
+  t.match(await call('GET', '/nothing'), [404, /not-found/])
   t.same(await call('DELETE', '/flags/dark%20mode'), [200, null])
   t.match((await events.read()).value, '"percent":null')
   server.closeAllConnections()

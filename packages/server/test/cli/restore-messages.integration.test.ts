@@ -58,7 +58,8 @@ t.test('messages survive a restore, and a topic that the backup lacks can be ado
   t.match(kept, [{ brokerId: 11, topic: null }, { brokerId: 12 }], 'a later start keeps them too')
   t.match(await cluster.admin('describe'), /kept logs +2 \(brokers 11, 12\)/)
   t.match(brokersOutput.parse(JSON.parse(await cluster.admin('describe', 'brokers', '--json'))), [
-    { storage: { keptLogs: 1 } },
+    { brokerId: 11, storage: { keptLogs: 1 } },
+    { brokerId: 12, storage: { keptLogs: 1 } },
   ])
   t.match(await run(['kept-logs', 'adopt', ...cluster.bootstrap]), { code: 1, stderr: /--name/ })
   await cluster.admin('kept-logs', 'remove', kept[0]!.topicId, '--broker', '12')
