@@ -12,6 +12,7 @@ import {
 import { WebSocket, WebSocketServer } from 'ws'
 
 const closeTimeoutMs = 1_000
+const socketBytes = 256 * 1024
 
 /** The transport over WebSockets. Addresses are `host:port`; port 0 listens on a free one. */
 export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): Transport {
@@ -84,12 +85,30 @@ export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): T
 }
 
 function linkOver(socket: WebSocket, remoteAddress: string, limits: MessageLinkLimits): MessageLink {
+  // Node.js writes a socket's whole queue as one batch, and `bufferedAmount` falls only at its end. A slow reader would look like
+  // one that has stopped, so the socket gets only a little at a time.
+  const waiting: Uint8Array[] = []
+  let waitingBytes = 0
+  function write(upToBytes: number): void {
+    while (waiting.length > 0 && socket.bufferedAmount < upToBytes) {
+      const message = waiting.shift()!
+      waitingBytes -= message.length
+      // A callback slows small calls, and only a message that may fill the socket needs one.
+      socket.send(message, socket.bufferedAmount + message.length > socketBytes / 2 ? refill : undefined)
+    }
+  }
+  const refill = (): void => write(socketBytes)
   const port = {
     remoteAddress,
-    send: (message: Uint8Array) => socket.send(message),
-    queuedBytes: () => socket.bufferedAmount,
+    send(message: Uint8Array) {
+      waiting.push(message)
+      waitingBytes += message.length
+      refill()
+    },
+    queuedBytes: () => waitingBytes + socket.bufferedAmount,
     end(reason?: Error) {
       if (reason !== undefined) return socket.terminate()
+      write(Infinity)
       socket.close()
       // The peer may never complete the closing handshake.
       const timer = setTimeout(() => socket.terminate(), closeTimeoutMs)
