@@ -42,6 +42,7 @@ const code = (text: string): string => (text.includes('`') ? `\`\` ${text} \`\``
 function membersOf(node: Node): string[] {
   if (!Node.isInterfaceDeclaration(node) && !Node.isClassDeclaration(node)) return []
   return node.getMembers().flatMap((member) => {
+    if (Node.isClassStaticBlockDeclaration(member)) return []
     const [doc, signature] = [docOf(member), signatureOf(member)]
     if (doc === undefined || /^(static )?(async )?(get )?\*?#/.test(signature)) return []
     return [`- ${code(signature)}${doc === '' ? '' : `: ${doc.replaceAll(/\s+/g, ' ')}`}`]
