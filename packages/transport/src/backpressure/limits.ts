@@ -18,9 +18,10 @@ export const ownWaiting = 64
  * How a message channel's queue is watched. In each step, responses wait once they fill `share` of the room that the queue had when the
  * step began. The next step begins when the queue has not shrunk for `patienceMs`. After the last, no response waits.
  * A count that is a little too high thus costs one short wait, and a peer that is only slow keeps its connection.
+ * All the waits together must end within the default `commandTimeoutMs`, or a stale count would fail calls that fit the hard limit.
  */
 export const channelSteps = [
   { share: queueShare, pollMs: 1, patienceMs: 50 },
   { share: 1 / 8, pollMs: 4, patienceMs: 500 },
-  { share: 1 / 2, pollMs: 16, patienceMs: 10_000 },
+  { share: 1 / 2, pollMs: 16, patienceMs: 2_000 },
 ] as const

@@ -20,7 +20,7 @@ export interface MessageChannelPort {
   send(message: Uint8Array): void
   /**
    * Bytes of this channel that are queued for sending. With it, a store's large results wait for room instead of filling the queue.
-   * It is polled while they wait. If it does not fall, they wait at most 11 s in all, and then only `maxWriteQueueBytes` applies.
+   * It is polled while they wait. If it does not fall, they wait at most 3 s in all, and then only `maxWriteQueueBytes` applies.
    */
   readonly queuedBytes?: () => number
   /**

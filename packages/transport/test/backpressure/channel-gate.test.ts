@@ -29,7 +29,7 @@ t.test(
     const { waitMs } = gateOf(() => bytes)
     const waits = []
     for (bytes of [1_000, 1_001, 1_001, 10_000, 10_000, 30_000, 30_000, 31_999]) waits.push(await waitMs())
-    t.same(waits, [0, 50, 0, 500, 0, 10_000, 0, 0])
+    t.same(waits, [0, 50, 0, 500, 0, 2_000, 0, 0])
   },
 )
 

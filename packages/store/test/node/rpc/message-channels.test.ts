@@ -19,9 +19,9 @@ const peers = { 1: 'one' }
 const text = command({}, { bytes: z.int() }, (_, { bytes }) => 'x'.repeat(bytes))
 
 /** A transport that carries one response each millisecond, unless it is paused. `countOf` turns a true count into the reported one. */
-function channels(countOf = (queued: number, _sent: number) => queued) {
+function channels(countOf = (queued: number, _sent: number) => queued, maxWriteQueueBytes = 4 * mebibyte) {
   const state = { isPaused: false, mostBytes: 0 }
-  const limits = { maxFrameBytes: mebibyte, maxWriteQueueBytes: 4 * mebibyte }
+  const limits = { maxFrameBytes: mebibyte, maxWriteQueueBytes }
   const accepted = new AcceptedConnections()
   let handler: RequestHandler
   const close = () => accepted.close()
@@ -74,7 +74,7 @@ for (const [kind, countOf] of Object.entries({
   )
 
 t.test(
-  'a client that pauses for 5 s gets its results, and one that stops is closed with a warning',
+  'a client that pauses for 2 s gets its results, and one that stops is closed with a warning',
   async (t) => {
     const { transport, state } = channels()
     const warnings: string[] = []
@@ -90,9 +90,27 @@ t.test(
       state.isPaused = false
       return new Set((await calls).map(({ status }) => status))
     }
-    t.same(await burst(5_000), new Set(['fulfilled']))
+    t.same(await burst(2_000), new Set(['fulfilled']))
     t.same(warnings, [])
     t.ok((await burst(12_000)).has('rejected'))
     t.same(warnings, ['a connection was closed because its send queue is full'])
   },
 )
+
+t.test('a count that stays high after a pause fails no call with the default timeout', async (t) => {
+  let [lastSent, lastQueued] = [0, 0]
+  // It is refreshed only by a message.
+  const { transport, state } = channels((queued, sent) => {
+    if (sent !== lastSent) lastQueued = queued
+    lastSent = sent
+    return lastQueued
+  }, 16 * mebibyte)
+  await using _node = await openStore({ text }, { peers, transport, id: 1, path: t.testdir() })
+  await using client = connectStore({ text }, { peers, transport })
+  await client.execute.text({ bytes: 1 })
+  state.isPaused = true
+  const calls = Promise.allSettled(Array.from({ length: 300 }, () => client.read.text({ bytes: 50_000 })))
+  await sleep(1_200)
+  state.isPaused = false
+  t.same(new Set((await calls).map(({ status }) => status)), new Set(['fulfilled']))
+})
