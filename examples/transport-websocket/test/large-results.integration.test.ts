@@ -18,7 +18,7 @@ t.test('a client that reads slowly keeps its connection', async (t) => {
   await using proxy = await startProxy({ host: '127.0.0.1', port: Number(peers[1]!.split(':')[1]) })
   proxy.bytesPerSecond = 1_000_000
   // Longer than a link waits for a count that stands still.
-  const timer = setTimeout(() => (proxy.bytesPerSecond = Infinity), 13_000)
+  const timer = setTimeout(() => (proxy.bytesPerSecond = Infinity), 5_000)
   t.teardown(() => clearTimeout(timer))
   const slow = { ...transport, connect: () => transport.connect(`127.0.0.1:${proxy.port}`) }
   await burstsOfLargeResults(t, peers, transport, slow, { calls: 1_000, bytes: 100_000 })
