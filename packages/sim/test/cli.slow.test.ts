@@ -56,6 +56,11 @@ t.test('an interrupted campaign prints the totals of every mode', async (t) => {
   const lines: string[] = []
   for await (const line of createInterface(child.stdout)) if (lines.push(line) === 1) child.kill('SIGINT')
   t.same(await exited, [130, null])
-  t.match(lines, ['starting at seed 7', /^interrupted after .* 0 failed/, /^mode /, /^raft /, /^store /])
-  t.equal(lines.length, 3 + allModes.length)
+  t.match(lines, [
+    'starting at seed 7',
+    /^interrupted after .* 0 failed/,
+    /^mode /,
+    ...allModes.map(() => /^[a-z-]+ +\d/),
+  ])
+  t.match(lines.slice(3, 5), [/^raft /, /^store /])
 })

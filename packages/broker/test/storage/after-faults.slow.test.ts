@@ -189,7 +189,10 @@ t.test('a log can be salvaged again while it has the mark of an earlier salvage'
         join(path, name),
         readFileSync(join(path, name)).subarray(0, round === 2 ? -1 : undefined),
       )
-    t.match(await salvagePartitionStorage({ path }), [{ name: 't-0', isDamaged: true, endOffset: 40 }])
+    t.match(await salvagePartitionStorage({ path }), [
+      { name: 't-0', isDamaged: true, endOffset: 40 },
+      ...(round === 2 ? [{ name: 't-0.salvaged-1', endOffset: 0 }] : []),
+    ])
   }
 })
 

@@ -116,7 +116,10 @@ t.test(
     t.equal(error.code, 'LOG_DAMAGED')
     const offset = error.details['offset'] as number
     t.ok(offset > 0 && offset < 20, `first bad offset ${offset}`)
-    t.match(error.details['findings'], [{ kind: 'write-ahead-log', file: /\.log$/, position: Number }])
+    t.match(error.details['findings'], [
+      { kind: 'write-ahead-log', file: /\.log$/, position: Number },
+      { kind: 'lost-writes' },
+    ])
     t.strictSame(contents(path), before, 'whoever wants to know more finds everything as it was')
 
     const log = await openLog({ path, allowDamaged: true })
