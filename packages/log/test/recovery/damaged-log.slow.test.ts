@@ -239,7 +239,9 @@ t.test(
       else flip(file, Math.floor(statSync(file).size / 3))
       const before = contents(path)
       const error = await refusal(path)
-      t.match(error, { code: 'LOG_DAMAGED', details: { findings: [{ kind: 'table', file: table }] } })
+      t.equal(error.code, 'LOG_DAMAGED')
+      // The other findings name the records that the table held.
+      t.match((error.details['findings'] as object[])[0], { kind: 'table', file: table })
       const log = await openLog({ path, allowDamaged: true }).catch((unreadable: LogError) => unreadable)
       if ('endOffset' in log) {
         await checkBatches(t, log, error.details['offset'] as number)
