@@ -32,10 +32,7 @@ export class KnownEnds {
 
   /** The chunk that holds `offset` ends at `end`. */
   add(log: number, extent: Extent, offset: Offset, end: Offset): void {
-    if (this.size >= maxEnds) {
-      this.#pages.clear()
-      this.size = 0
-    }
+    if (this.size >= maxEnds) this.clear()
     const name = pageOf(log, extent, offset)
     const page = this.#pages.get(name) ?? []
     const known = page.find((each) => each.end === end)
@@ -44,6 +41,11 @@ export class KnownEnds {
       this.#pages.set(name, [...page, { from: offset, end }])
       this.size += 1
     }
+  }
+
+  clear(): void {
+    this.#pages.clear()
+    this.size = 0
   }
 }
 

@@ -88,6 +88,22 @@ t.test('a repeated small read lists no keys', async (t) => {
   t.equal(database.listings, 0)
 })
 
+t.test('a chunk that a read has missed is found once the database has it again', async (t) => {
+  const database = new FaultyDatabase()
+  await createLog({ database })
+  await using log = await openLog({ database })
+  for (let write = 0; write < 4; write++)
+    await log.append(Array.from({ length: 100 }, () => ({ payload: Buffer.alloc(200) })))
+  const key = await database.chunkKey(200)
+  let removed: Uint8Array | undefined
+  await database.change(key, (value) => void (removed = value))
+  await t.rejects(log.read(150, { maxBytes: 0 }), { code: 'LOG_CORRUPT' })
+
+  await database.stored.put(key, removed!, { keyEncoding: 'view', valueEncoding: 'view' })
+
+  for (const offset of [50, 150]) t.equal((await log.read(offset, { maxBytes: 0 }))[0]!.baseOffset, offset)
+})
+
 t.test('the remembered keys have a limit, and belong to one log, segment and run', async (t) => {
   const known = new KnownEnds()
   const extent = { segment: 0, run: 0, storedFrom: 0, storedTo: 1e6, chunks: 1e5 } as Extent
