@@ -84,7 +84,7 @@ t.test('a repeated small read lists no keys', async (t) => {
     t.equal((await log.read(offset, { maxBytes: 0 }))[0]!.baseOffset, offset)
   for (const offset of [10, 110, 210]) await read(offset)
   database.listings = 0
-  for (const offset of [99, 110, 10, 250]) await read(offset)
+  for (const offset of [98, 110, 10, 250]) await read(offset)
   t.equal(database.listings, 0)
 })
 
