@@ -57,11 +57,16 @@ t.test(
 
 t.test("the bytes in an image are no views of the fold's buffer", async (t) => {
   const bytes = z.instanceof(Uint8Array)
-  const files = table(1, { id: z.int(), bytes, nested: z.array(bytes), packed: z.any() }, { key: 'id' })
+  const files = table(
+    1,
+    { id: z.int(), bytes, nested: z.array(bytes), plain: z.any(), packed: z.map(z.int(), z.any()) },
+    { key: 'id' },
+  )
   const machine = stateMachineOf({ files })
   const rowOf = (id: number) => {
     const own = () => new Uint8Array(1 + 37 * id).fill(id)
-    return { id, bytes: own(), nested: [own()], packed: { text: `${id}`.repeat(id), bytes: own() } }
+    const packed = new Map([own(), Buffer.from(own())].entries())
+    return { id, bytes: own(), nested: [own()], plain: { text: `${id}`.repeat(id), bytes: own() }, packed }
   }
   const ids = [30, 1, 20, 2, 3]
   const image = ids.reduce(
