@@ -72,6 +72,8 @@ export class Disk {
   /** Since when it has worked on the oldest pending write; `undefined` if there is none. */
   writingSinceMs: number | undefined
   #plannedFailure: 'lost' | 'persisted' | undefined
+  /** The planned failure has happened, so the log refuses later changes without storing them. */
+  #hasFailed = false
   #stalledUntilMs = 0
 
   constructor(options: DiskOptions) {
@@ -115,6 +117,7 @@ export class Disk {
     })
     this.#log = log
     this.#plannedFailure = undefined
+    this.#hasFailed = false
     this.#pending = []
     this.writingSinceMs = undefined
     this.appended = this.durable.clone()
@@ -225,6 +228,7 @@ export class Disk {
   }
 
   #follow<Result>(change: Change, done: Promise<Result>): Promise<Result> {
+    const isRefused = this.#hasFailed
     this.#pending.push(change)
     if (isAwaited(change)) this.writingSinceMs ??= this.#options.nowMs()
     // Attached first, so that the checks know before the node does.
@@ -235,7 +239,7 @@ export class Disk {
         for (const earlier of this.#pending.splice(0, count)) this.#nowDurable(earlier)
         this.writingSinceMs = this.#pending.some(isAwaited) ? this.#options.nowMs() : undefined
       },
-      () => this.#writeFailed(change),
+      () => this.#writeFailed(change, isRefused),
     )
     return done
   }
@@ -252,13 +256,14 @@ export class Disk {
     }
   }
 
-  #writeFailed(write: Change): void {
+  #writeFailed(write: Change, isRefused: boolean): void {
     const { reach } = this.#options
     const index = this.#pending.indexOf(write)
     if (index === -1 || this.#plannedFailure === undefined) return
     this.#pending.splice(index, 1)
+    this.#hasFailed = true
     reach.failedWrites += 1
-    if (this.#plannedFailure === 'lost') return
+    if (isRefused || this.#plannedFailure === 'lost') return
     reach.failedWritesPersisted += 1
     this.#nowDurable(write)
   }
