@@ -41,10 +41,6 @@ export class ChannelGate extends ConnectionGate {
     return this.#cancelPoll !== undefined
   }
 
-  allowBacklog(logger: Logger): void {
-    this.logger = logger
-  }
-
   /** Counts polls instead of time, because a queue cannot shrink while this process is busy. */
   #watch(leastBytes: number, stillMs: number): void {
     const { queuedBytes, maxWriteQueueBytes, link, clock } = this.#options

@@ -1,4 +1,3 @@
-import type { Logger } from '@quorate/base'
 import { maxWaiting, ownWaiting } from './limits.ts'
 import type { ResponseGate } from './response-gate.ts'
 import type { ResponseTurns, WaitingConnection } from './response-turns.ts'
@@ -14,8 +13,6 @@ export abstract class ConnectionGate implements ResponseGate, WaitingConnection 
   }
 
   abstract readonly isBlocked: boolean
-
-  abstract allowBacklog(logger: Logger): void
 
   get waiting(): number {
     return this.#first.size + this.#others.size

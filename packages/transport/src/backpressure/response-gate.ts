@@ -28,11 +28,10 @@ export interface ResponseGate {
     signal: AbortSignal,
     freesMemory?: boolean,
   ): Promise<Result>
-  /**
-   * Lets responses queue up to the listener's limit, instead of closing the connection at its own.
-   * A link whose listener has no such limit tells `logger` when it closes for its own.
-   */
-  allowBacklog(logger: Logger): void
+  /** Lets responses queue up to the listener's limit, if it has one, instead of closing the connection at its own. */
+  allowBacklog?(): void
+  /** The RPC server sets it, so that a link without a logger can report that it closes for its queue. */
+  logger?: Logger | undefined
 }
 
 /** Only `tcp()` with its default framing, and a `MessageLink` with `queuedBytes`, have one. */

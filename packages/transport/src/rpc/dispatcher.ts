@@ -105,7 +105,9 @@ export class Dispatcher {
       // At once, because the handler may reuse its result.
       const encoded = this.#format.writeAnswer(answer, header, response)
       const gate = responseGateOf(context.peer)
-      if (gate !== undefined && frameByteLength(encoded) >= largeResultBytes) gate.allowBacklog(this.#logger)
+      if (gate === undefined) return encoded
+      gate.logger ??= this.#logger
+      if (frameByteLength(encoded) >= largeResultBytes) gate.allowBacklog?.()
       return encoded
     } catch (error) {
       const refused = this.#refuse(error, header, context)
