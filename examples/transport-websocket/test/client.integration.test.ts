@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { command, event, openStore, table } from '@quorate/store'
 import { guideProject } from '@quorate/testkit'
 import t from 'tap'
@@ -48,7 +49,8 @@ t.test(
     const content = await bundleForBrowser({
       stdin: { contents: page(address), resolveDir: project.directory, loader: 'ts' },
     })
-
+    const kilobytes = Math.round(gzipSync(content).length / 1_000)
+    t.ok(kilobytes < 700, `the bundle has ${kilobytes} KB after gzip`)
     const clientListeners = [{ listen: address, transport: webSocketTransport() }]
     await using _store = await openStore(define(), {
       path: join(directory, 'store'),
