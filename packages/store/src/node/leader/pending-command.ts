@@ -106,9 +106,13 @@ export class SharedReply {
     this.#recipient = undefined
     this.#awaited?.resolve(reply)
     this.#awaited = undefined
-    if (this.#attempts === undefined) return
-    for (const recipient of this.#attempts.keys()) recipient.resolve(reply)
+    const attempts = this.#attempts
+    if (attempts === undefined) return
     this.#attempts = undefined
+    // After the originals of all commands that commit together: a client concludes from an earlier copy that frames get lost.
+    void Promise.resolve().then(() => {
+      for (const recipient of attempts.keys()) recipient.resolve(reply)
+    })
   }
 
   /** From now on, it keeps only what a retry needs. */
