@@ -24,3 +24,24 @@ t.test('any copy that overtakes its original proves a loss of earlier attempts o
   t.same(resends.take([call], call.sentMs), [])
   t.same(resends.take([call], call.sentMs + 1), [call])
 })
+
+t.test('a pending call is not overdue, and its response overtakes no later call', async (t) => {
+  const clock = manualClock()
+  const resends = new Resends(clock)
+  const [early, ...later]: Any[] = [0, 1, 2].map(() => ({
+    input: new Uint8Array(4_096),
+    isOver: false,
+    attempt: 1,
+    firstCopy: 0,
+    lastCopy: -1,
+  }))
+  for (const call of [early, ...later]) {
+    resends.sent(call)
+    await clock.advance(500)
+  }
+  resends.renewed(early, false)
+  await clock.advance(1)
+  t.same(resends.take([early], clock.now()), [])
+  resends.answered(early, 1)
+  t.equal(resends.take(later, clock.now()).length, 1, 'only a probe is sent')
+})

@@ -229,7 +229,7 @@ export class Caller {
 
   /** Only one attempt of a term keeps asking, or the result would be sent once for each. */
   #renew({ call, number }: Attempt<SentCall>, isDeferred: boolean): number | undefined {
-    if (number === call.attempt) this.#options.resends?.sent(call, isDeferred)
+    if (number === call.attempt) this.#options.resends?.renewed(call, isDeferred)
     if (number === call.attempt || number < call.firstOfTerm) return this.#acknowledged(call)
     // This attempt was not lost, although its copy will get the result.
     call.lastCopy = -1

@@ -32,9 +32,18 @@ export class Resends {
     this.#clock = clock
   }
 
-  /** Also when the leader is asked again for a pending call. @param isDeferred - it waits in this process, and cannot be overdue */
-  sent(call: SentCall, isDeferred: boolean = false): void {
-    call.sentMs = isDeferred ? Infinity : this.#clock.now()
+  sent(call: SentCall): void {
+    call.sentMs = call.askedMs = this.#clock.now()
+  }
+
+  /**
+   * The leader has reported `call` as pending, so it was not lost. It keeps its place on the leader, so its response overtakes no
+   * call that was sent after it.
+   *
+   * @param isDeferred - it waits in this process, and cannot be overdue
+   */
+  renewed(call: SentCall, isDeferred: boolean): void {
+    call.askedMs = isDeferred ? Infinity : this.#clock.now()
   }
 
   get isLossy(): boolean {
@@ -68,11 +77,11 @@ export class Resends {
   take(calls: Iterable<SentCall>, askedMs: number): SentCall[] {
     const nowMs = this.#clock.now()
     const { isLossy } = this
-    const isOverdue = ({ sentMs }: SentCall): boolean =>
-      sentMs < askedMs && (isLossy || nowMs - sentMs >= overdueMs)
+    const isOverdue = (call: SentCall): boolean =>
+      call.askedMs < askedMs && (isLossy || nowMs - call.askedMs >= overdueMs)
     const all = [...calls]
     const overdue = all.filter(isOverdue)
-    let due = overdue.filter(({ sentMs }) => isLossy || sentMs < this.#answeredMs)
+    let due = overdue.filter((call) => isLossy || call.askedMs < this.#answeredMs)
     const last = this.#probe
     const mayProbe =
       last === undefined ||

@@ -43,6 +43,8 @@ export class SentCall implements Asked, Ending {
   sentMs = 0
   firstCopy = 0
   lastCopy = -1
+  /** When that attempt last asked for its reply. Infinite while it is deferred. */
+  askedMs = 0
   /** The last attempt went to this node as the leader. */
   wasLocal = false
   /** How often this node has lost its leadership during an attempt. */
