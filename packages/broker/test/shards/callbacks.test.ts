@@ -133,3 +133,21 @@ t.test('a last leader that reports a missing shard in its first publish overwrit
     ['a', 'a', 'a'],
   )
 })
+
+t.test(
+  'the signal of accept is a hidden value, because a getter for each call slows every write',
+  async (t) => {
+    const { system, clock, partition } = await open(t)
+    let property: PropertyDescriptor | undefined
+    const write = system.servers.get(11)!.write(partition(), {
+      apply: () => undefined,
+      send: ({ brokerId, token }) =>
+        system.servers.get(brokerId)!.accept(token, (given) => {
+          property = Object.getOwnPropertyDescriptor(given, 'signal')
+        }),
+    })
+    await clock.settle(write)
+    t.ok(property?.value instanceof AbortSignal)
+    t.equal(property?.enumerable, false)
+  },
+)
