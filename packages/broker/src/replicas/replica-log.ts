@@ -103,6 +103,11 @@ export class ReplicaLog {
     return this.#stored
   }
 
+  /** Whether the stored log has been closed. An application's own log may then throw from its getters. */
+  get isReleased(): boolean {
+    return this.#closing !== undefined
+  }
+
   get derived(): DerivedState {
     return (this.#derived ??= new DerivedState({
       log: this,

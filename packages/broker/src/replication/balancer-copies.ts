@@ -67,7 +67,7 @@ export class BalancerCopies {
     let bytes = 0
     let logs = 0
     await visitAll(this.#options.replicas(), ({ log }) => {
-      bytes += log.stored?.sizeBytes ?? 0
+      if (!log.isReleased) bytes += log.stored?.sizeBytes ?? 0
       logs += 1
     })
     this.#options.room.counted(bytes)
@@ -95,7 +95,7 @@ export class BalancerCopies {
         signal.throwIfAborted()
         const code = errorCode(err)
         // An authorization from before 0.12 may deny the command, which costs nothing while there is room.
-        if (code === 'STORE_NOT_AUTHORIZED' && [...this.#copies.keys()].some((each) => this.isPaused(each)))
+        if (code === 'STORE_NOT_AUTHORIZED' && this.#running().some((each) => this.isPaused(each)))
           logger.warn(
             { code, err },
             'cannot tell the balancer that a copy lacks room, so it gets no other target; allow reportBalancerCopies for brokers',
@@ -111,13 +111,15 @@ export class BalancerCopies {
     const brokerEpoch = this.#options.brokerEpoch()
     if (brokerEpoch === undefined || !takesCopyReports(store.image)) return
     const { room = null } = this.#options.room
-    const copies = [...this.#copies.keys()].slice(0, maxReported).map((replica) => ({
-      topicId: replica.partition.topicId,
-      partitionId: replica.partition.partitionId,
-      lag: this.#lagOf(replica),
-      bytes: Math.ceil(replica.log.stored?.sizeBytes ?? 0),
-      isPaused: this.isPaused(replica),
-    }))
+    const copies = this.#running()
+      .slice(0, maxReported)
+      .map((replica) => ({
+        topicId: replica.partition.topicId,
+        partitionId: replica.partition.partitionId,
+        lag: this.#lagOf(replica),
+        bytes: Math.ceil(replica.log.stored?.sizeBytes ?? 0),
+        isPaused: this.isPaused(replica),
+      }))
     const known = rooms.get(store.image, brokerId)
     const spareBytes = room?.spareBytes ?? Infinity
     const isKnown =
@@ -133,7 +135,7 @@ export class BalancerCopies {
   #spareFor(replica: Replica): number {
     const spareBytes = this.#options.room.room?.spareBytes ?? Infinity
     let reservedBytes = 0
-    for (const other of this.#copies.keys()) {
+    for (const other of this.#running()) {
       const { stored, startOffset, endOffset } = other.log
       const restBytes = (this.#lagOf(other) * (stored?.sizeBytes ?? 0)) / Math.max(1, endOffset - startOffset)
       const fits = reservedBytes + restBytes <= spareBytes
@@ -141,6 +143,10 @@ export class BalancerCopies {
       if (fits) reservedBytes += restBytes
     }
     return spareBytes - reservedBytes
+  }
+
+  #running(): Replica[] {
+    return [...this.#copies.keys()].filter(({ log }) => !log.isReleased)
   }
 
   #lagOf(replica: Replica): number {

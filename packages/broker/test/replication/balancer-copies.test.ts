@@ -1,3 +1,4 @@
+import { type Clock, sleep } from '@quorate/base'
 import { ConfigOperation, ConfigResource, type ControllerSettings } from '@quorate/controller'
 import { rooms } from '@quorate/controller/internal'
 import t, { type Test } from 'tap'
@@ -5,6 +6,7 @@ import {
   type BrokerOptions,
   memoryPartitionStorage,
   openBroker,
+  type PartitionLog,
   type PartitionStorage,
 } from '../../src/index.ts'
 import { BalancerCopies } from '../../src/replication/balancer-copies.ts'
@@ -207,4 +209,53 @@ t.test('without a balancer, an idle broker does not keep reading the sizes of it
   Object.defineProperty(log, 'sizeBytes', { get: () => ++reads })
   await cluster.clock.advance(5_000)
   t.ok(reads <= 1, `${reads} reads, of which the retention makes one`)
+})
+
+/** Like a database, its logs throw once they are closed. A rename takes two seconds. */
+function strictStorage(clock: () => Clock, storage = memoryPartitionStorage()): PartitionStorage {
+  const open: PartitionStorage['open'] = async (name) => {
+    let isClosed = false
+    const get = (log: PartitionLog, key: keyof PartitionLog): unknown => {
+      if (isClosed) throw new Error(`${key} of a closed log`)
+      isClosed = key === 'close'
+      return typeof log[key] === 'function' ? log[key].bind(log) : log[key]
+    }
+    return new Proxy(await storage.open(name), { get })
+  }
+  const rename: PartitionStorage['rename'] = (from, to) =>
+    sleep(clock(), 2_000).then(() => storage.rename!(from, to))
+  return { ...storage, open, rename }
+}
+
+t.test('a copy continues without reading the closed log of another one', async (t) => {
+  const storage = strictStorage(() => cluster.clock)
+  const cluster: RecordCluster = await filled(t, storage, { throttleBytesPerSecond: 100_000 })
+  const assignments = [{ partitionIndex: 0, brokerIds: [11, 12] }]
+  const { topics } = await cluster.clock.settle(
+    cluster.execute.createTopics({ topics: [{ name: 'u', assignments }] }),
+  )
+  await cluster.clock.advance(100)
+  const { topicId } = topics[0] as { topicId: string }
+  for (let count = 0; count < 30; count++) ok(await cluster.append([record], { topicId }))
+  await drain(cluster, 2_600)
+  const [first] = await storage.names()
+  const name = first!.startsWith(topicId) ? 'u' : 't'
+  await cluster.clock.settle(cluster.execute.deleteTopics({ topics: [{ name }] }))
+  await cluster.clock.advance(5_000)
+  t.same(
+    Array.from(cluster.image.partitions, ({ isr }) => isr.toSorted((a, b) => a - b)),
+    [[11, 13]],
+  )
+})
+
+t.test('a damaged log is not counted while it is set aside', async (t) => {
+  const disk = memoryPartitionStorage()
+  const faults = new StorageFaults(disk)
+  const storage = strictStorage(() => cluster.clock, disk)
+  const cluster: RecordCluster = await filled(t, storage)
+  await drain(cluster, 2_000)
+  await faults.damage(`${cluster.id.topicId}-0`, 'write')
+  await cluster.append(['a'])
+  await cluster.clock.advance(8_000)
+  t.same([cluster.broker(13).state, cluster.status(13)?.logEndOffset], ['running', 31])
 })
