@@ -20,10 +20,11 @@ export class CopyRoom {
   #ownBytes = 0
   #freeBytes: number | undefined
 
-  /** `undefined` if the storage reports no space. */
+  /** `undefined` if the storage reports no space, or more than a report can hold. */
   get room(): Room | undefined {
-    if (this.#freeBytes === undefined || !Number.isFinite(this.#freeBytes)) return undefined
+    if (this.#freeBytes === undefined) return undefined
     const usableBytes = Math.ceil(this.#ownBytes + this.#freeBytes)
+    if (!Number.isSafeInteger(usableBytes)) return undefined
     const spareBytes = Math.ceil(this.#freeBytes - this.#admittedBytes - keptShare * usableBytes)
     return { usableBytes, spareBytes }
   }

@@ -259,3 +259,13 @@ t.test('a damaged log is not counted while it is set aside', async (t) => {
   await cluster.clock.advance(8_000)
   t.same([cluster.broker(13).state, cluster.status(13)?.logEndOffset], ['running', 31])
 })
+
+t.test(
+  'an elastic file system with exabytes free has no room to report, which must be a safe integer',
+  (t) => {
+    const copies = new CopyRoom()
+    copies.measuring()({ freeBytes: 2 ** 63, isFull: false })
+    t.equal(copies.room, undefined)
+    t.end()
+  },
+)
