@@ -247,14 +247,14 @@ class Client implements RpcClient {
   }
 
   #watchOf(session: Session): SilenceWatch {
-    const { address, clock, logger, silenceTimeoutMs: timeoutMs } = this.#options
+    const { address, clock, connectTimeoutMs, logger, silenceTimeoutMs: timeoutMs } = this.#options
     const onSilent = (): void => {
       const message = `nothing has arrived from ${address} for ${timeoutMs} ms`
       logger.info({ address }, `${message}; replacing the connection`)
       this.#lost(session, new TransportError('TRANSPORT_DISCONNECTED', message))
       session.retire()
     }
-    const [probe, responses] = [() => session.probe(), () => session.responses]
+    const [probe, responses] = [() => session.probe(connectTimeoutMs), () => session.responses]
     return new SilenceWatch({ clock, timeoutMs, probe, responses, onSilent })
   }
 

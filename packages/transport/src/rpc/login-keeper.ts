@@ -21,6 +21,7 @@ export class LoginKeeper {
   #renewAtMs = -Infinity
   #expiresAtMs = -Infinity
   #underWay: Promise<void> | undefined
+  #beganMs = -Infinity
 
   constructor(
     credentials: LoginCredentials,
@@ -50,7 +51,14 @@ export class LoginKeeper {
     return undefined
   }
 
+  /** The renewal that requests wait for, if it has taken `limitMs` or more. */
+  overdue(limitMs: number): Promise<void> | undefined {
+    const isLate = this.#clock.now() >= Math.max(this.#expiresAtMs, this.#beganMs + limitMs)
+    return isLate ? this.#underWay : undefined
+  }
+
   async #logIn(): Promise<void> {
+    this.#beganMs = this.#clock.now()
     const { mechanism } = this.#credentials
     const next = this.#credentials.begin()
     const step = async (answer: Uint8Array | undefined): Promise<Uint8Array | undefined> => {

@@ -102,9 +102,11 @@ export class Session {
   /**
    * Resolves with any response to a request that needs no login, and that every release serves.
    * It waits for the renewal of an expired login: if that hangs, the connection is as useless as a silent one.
+   *
+   * @param loginTimeoutMs - the limit of a new connection's login. Until then a renewal may only be slow, and a new one would be no faster
    */
-  async probe(): Promise<void> {
-    const login = this.#login?.ensure()
+  async probe(loginTimeoutMs: number): Promise<void> {
+    const login = this.#login?.overdue(loginTimeoutMs)
     // The requests that wait for the login report its failure.
     if (login !== undefined) await login.catch(() => undefined)
     await this.#connection.request(requestFrame(apiVersions, 0, {}))
