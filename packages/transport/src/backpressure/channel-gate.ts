@@ -1,6 +1,6 @@
 import { type Cancel, type Clock, isInstance, type Logger } from '@quorate/base'
 import { ConnectionGate } from './connection-gate.ts'
-import { channelSteps } from './limits.ts'
+import { channelSteps, maxChannelWaiting } from './limits.ts'
 import { ResponseTurns } from './response-turns.ts'
 
 /** Dependencies of a {@link ChannelGate}. */
@@ -31,9 +31,9 @@ export class ChannelGate extends ConnectionGate {
     this.#maxBytes = options.maxWriteQueueBytes * channelSteps[0].share
   }
 
-  /** A channel cannot stop reading. So the waiting requests count towards the server's limit when a full connection sends another. */
+  /** A channel cannot stop reading. So the waiting requests count towards the server's limit when a connection with too many sends another. */
   override get waitingAtListener(): number {
-    return this.isFull ? 0 : super.waitingAtListener
+    return this.waiting >= maxChannelWaiting ? 0 : super.waitingAtListener
   }
 
   get isBlocked(): boolean {

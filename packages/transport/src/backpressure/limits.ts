@@ -10,9 +10,11 @@ export const waitedRequestBytes = 1_024
 export const queueShare = 1 / 32
 /** What a connection may queue however much the others hold. A peer that does not read therefore delays no other. */
 export const ownBytes = 65_536
-/** Beyond this many waiting requests on a listener, a connection is full once it has {@link ownWaiting}. */
+/** Beyond this many waiting requests on a listener, a TCP connection is full once it has {@link ownWaiting}. */
 export const maxWaiting = 8_192
 export const ownWaiting = 64
+/** A message channel refuses requests instead of pausing, so each connection may have more waiting than a client sends by default. */
+export const maxChannelWaiting = 16_384
 
 /**
  * How a message channel's queue is watched. In each step, responses wait once they fill `share` of the room that the queue had when the

@@ -1,7 +1,7 @@
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { ChannelGate } from '../../src/backpressure/channel-gate.ts'
-import { maxWaiting } from '../../src/backpressure/limits.ts'
+import { maxChannelWaiting } from '../../src/backpressure/limits.ts'
 import { ResponseTurns } from '../../src/backpressure/response-turns.ts'
 
 const { signal } = new AbortController()
@@ -58,6 +58,16 @@ t.test("waiting requests use up the server's limit only for the connection that 
   void waitAt(1)
   for (const gate of [flooded, other]) gate.join(turns)
   t.same([flooded.waitingAtListener, other.waitingAtListener], [1, 1])
-  void waitAt(maxWaiting - 1)
-  t.same([flooded.waitingAtListener, other.waitingAtListener], [0, maxWaiting])
+  void waitAt(maxChannelWaiting - 1)
+  t.same([flooded.waitingAtListener, other.waitingAtListener], [0, maxChannelWaiting])
+})
+
+t.test("clients that each keep their default limit on requests do not use up the server's", async (t) => {
+  const turns = new ResponseTurns()
+  const gates = [gateOf(() => 2_000).gate, gateOf(() => 2_000).gate]
+  for (const gate of gates) {
+    gate.join(turns)
+    for (let count = 0; count < 10_000; count++) void gate.wait(() => undefined, new AbortController().signal)
+  }
+  for (const gate of gates) t.equal(gate.waitingAtListener, 20_000)
 })
