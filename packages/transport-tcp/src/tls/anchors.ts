@@ -4,7 +4,7 @@
  */
 import type { X509Certificate } from 'node:crypto'
 import { systemClock } from '@quorate/base'
-import { certificatesFault, certificatesIn, validityOf } from './pem.ts'
+import { certificatesFault, certificatesIn, hasRoot, validityOf } from './pem.ts'
 
 /** OpenSSL's trust settings for `serverAuth` and `clientAuth`, which follow a certificate. A TLS server ignores `allowPartialTrustChain`. */
 const trustSettings = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex')
@@ -34,7 +34,6 @@ export function anchorsChangeAtMs(bundle: string | undefined): number {
 function intermediatesOf(bundle: string | undefined): X509Certificate[] {
   // The monitor passes on whatever Node.js accepts, such as a Buffer or a list.
   const text = [bundle ?? []].flat().join('\n')
-  if (text.includes('BEGIN TRUSTED') || certificatesFault(text) !== undefined) return []
-  const all = certificatesIn(text)
-  return all.some(({ subject, issuer }) => subject === issuer) ? [] : all.filter(({ ca }) => ca)
+  if (text.includes('BEGIN TRUSTED') || hasRoot(text) || certificatesFault(text) !== undefined) return []
+  return certificatesIn(text).filter(({ ca }) => ca)
 }

@@ -96,6 +96,15 @@ export function certificatesIn(text: string = ''): X509Certificate[] {
   return (text.match(certificateBlock) ?? []).map((block) => new X509Certificate(block))
 }
 
+/** It stops at the first root, because a bundle may have hundreds. */
+export function hasRoot(text: string): boolean {
+  return (text.match(certificateBlock) ?? []).some((block) => {
+    if (!isCertificate(block)) return false
+    const { subject, issuer } = new X509Certificate(block)
+    return subject === issuer
+  })
+}
+
 export function validityOf({ validFrom, validTo }: X509Certificate): Validity {
   return { fromMs: Date.parse(validFrom), untilMs: Date.parse(validTo) }
 }

@@ -56,8 +56,8 @@ export function secureListener(
   return (socket) => {
     const current = newest.get()
     if (current !== credentials) {
+      if (current.authorities !== credentials.authorities) authorities = certificatesIn(current.authorities)
       credentials = current
-      authorities = certificatesIn(current.authorities)
       server.setSecureContext(contextOptions(current, tls.minVersion))
     }
     server.emit('connection', socket)
