@@ -1,17 +1,20 @@
+import { X509Certificate } from 'node:crypto'
 import { rootCertificates } from 'node:tls'
 import t from 'tap'
-import { withAnchors } from '../../src/tls/anchors.ts'
-import { certificatesIn } from '../../src/tls/pem.ts'
-
-function cpuMicrosOf(action: () => unknown): number {
-  const before = process.cpuUsage()
-  for (let round = 0; round < 5; round++) action()
-  const { user, system } = process.cpuUsage(before)
-  return user + system
-}
+import type { withAnchors } from '../../src/tls/anchors.ts'
 
 t.test('a bundle is parsed only up to its first root', async (t) => {
+  let parsed = 0
+  class Counted extends X509Certificate {
+    constructor(text: string) {
+      super(text)
+      parsed += 1
+    }
+  }
+  const mocked = await t.mockImport<{ withAnchors: typeof withAnchors }>('../../src/tls/anchors.ts', {
+    'node:crypto': { ...(await import('node:crypto')), X509Certificate: Counted },
+  })
   const bundle = rootCertificates.join('\n')
-  t.equal(withAnchors(bundle), bundle)
-  t.ok(cpuMicrosOf(() => withAnchors(bundle)) < cpuMicrosOf(() => certificatesIn(bundle)) / 2)
+  t.equal(mocked.withAnchors(bundle), bundle)
+  t.equal(parsed, 2)
 })
