@@ -1,6 +1,6 @@
-import { type Cancel, type Clock, isInstance, type Logger } from '@quorate/base'
+import { type Cancel, type Clock, isInstance, type Logger, Turn } from '@quorate/base'
 import { ConnectionGate } from './connection-gate.ts'
-import { channelSteps, maxChannelWaiting } from './limits.ts'
+import { channelSmallResults, channelSteps, maxChannelWaiting } from './limits.ts'
 import { ResponseTurns } from './response-turns.ts'
 
 /** Dependencies of a {@link ChannelGate}. */
@@ -24,6 +24,10 @@ export class ChannelGate extends ConnectionGate {
   #step = 0
   #maxBytes: number
   #cancelPoll: Cancel | undefined
+  #lastResultBytes = Infinity
+  /** The results of this tick, which have not reached the queue yet. */
+  #builtBytes = 0
+  readonly #tick = new Turn(() => (this.#builtBytes = 0))
 
   constructor(options: ChannelGateOptions) {
     super(new ResponseTurns())
@@ -39,6 +43,24 @@ export class ChannelGate extends ConnectionGate {
   get isBlocked(): boolean {
     if (this.#cancelPoll === undefined) this.#watch(Infinity, 0)
     return this.#cancelPoll !== undefined
+  }
+
+  override count(bytes: number): void {
+    this.#lastResultBytes = bytes
+    this.#builtBytes += bytes
+    this.#tick.touch()
+    if (!this.#isExempt) super.count(bytes)
+  }
+
+  protected override get hasRoom(): boolean {
+    return this.#isExempt || super.hasRoom
+  }
+
+  /** Thousands of waiting requests take more CPU time than their small results do in the queue. The first large result ends the exemption. */
+  get #isExempt(): boolean {
+    const { queuedBytes, maxWriteQueueBytes } = this.#options
+    const { bytes, share } = channelSmallResults
+    return this.#lastResultBytes < bytes && queuedBytes() + this.#builtBytes < maxWriteQueueBytes * share
   }
 
   /** Counts polls instead of time, because a queue cannot shrink while this process is busy. */

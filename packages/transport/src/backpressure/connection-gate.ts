@@ -28,7 +28,12 @@ export abstract class ConnectionGate implements ResponseGate, WaitingConnection 
   }
 
   get isOpen(): boolean {
-    return this.#turns.hasRoom && this.waiting === 0 && !this.isBlocked
+    return this.#turns.hasRoom && this.waiting === 0 && this.hasRoom
+  }
+
+  /** Whether the queue takes the response to a request that has not waited. */
+  protected get hasRoom(): boolean {
+    return !this.isBlocked
   }
 
   get holdsResults(): boolean {

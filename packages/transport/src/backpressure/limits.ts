@@ -2,6 +2,8 @@
 
 /** A smaller result never waits for room: the limits on the number of requests bound its memory. */
 export const largeResultBytes = 4_096
+/** On a message channel, a request that follows a result below `bytes` waits only once the queue fills `share` of `maxWriteQueueBytes`. */
+export const channelSmallResults = { bytes: 65_536, share: 3 / 4 } as const
 /** A listener yields to the event loop after it has built this many bytes of responses. */
 export const bytesPerTurn = 1_048_576
 /** What a request that has waited counts beside its response, so that many small ones yield too. */

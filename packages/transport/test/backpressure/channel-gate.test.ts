@@ -6,14 +6,14 @@ import { ResponseTurns } from '../../src/backpressure/response-turns.ts'
 
 const { signal } = new AbortController()
 
-function gateOf(queuedBytes: () => number) {
+function gateOf(queuedBytes: () => number, maxWriteQueueBytes = 32_000) {
   const clock = manualClock()
   const link = {
     ended: false,
     reasons: [] as Error[],
     fail: (reason: Error) => void link.reasons.push(reason),
   }
-  const gate = new ChannelGate({ queuedBytes, maxWriteQueueBytes: 32_000, link, clock })
+  const gate = new ChannelGate({ queuedBytes, maxWriteQueueBytes, link, clock })
   /** The milliseconds that a response waits. */
   const waitMs = async () => {
     const startMs = clock.now()
@@ -37,6 +37,24 @@ t.test('a queue that shrinks slowly keeps its limit', async (t) => {
   const { waitMs, clock } = gateOf(() => 2_000 - Math.floor(clock.now() / 40) * 10)
   t.equal(await waitMs(), 4_000)
 })
+
+t.test(
+  'small results fill three quarters of the queue without a wait, even before it counts them',
+  async (t) => {
+    let queuedBytes = 0
+    const { gate, clock } = gateOf(() => queuedBytes, 64_000_000)
+    let built = 0
+    for (; gate.isOpen; built++) gate.count(4_000)
+    t.ok(built >= 12_000 && built <= 12_300, `${built} results`)
+    queuedBytes = 48_000_000
+    await clock.advance(1)
+    t.notOk(gate.isOpen)
+    queuedBytes = 40_000_000
+    t.ok(gate.isOpen)
+    gate.count(100_000)
+    t.notOk(gate.isOpen, 'the request after a large result waits')
+  },
+)
 
 t.test('a count that throws closes the link', async (t) => {
   const error = new Error('no socket')
