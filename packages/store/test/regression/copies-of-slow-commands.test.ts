@@ -18,8 +18,8 @@ t.test('the leader responds to a bundle of copies after the originals that commi
   const send = async (name: string, sequences: number[]): Promise<void> => {
     const message = encodeRequests(sequences.map((sequence) => ({ ...request, sequence })))
     await answerForwarded(message, ({ sequence }, recipient, bundle) => {
-      if (sequence! in replies) replies[sequence!]!.join(recipient, bundle)
-      else replies[sequence!] = new SharedReply(recipient)
+      if (sequence in replies) replies[sequence]!.join(recipient, bundle)
+      else replies[sequence] = new SharedReply(recipient)
     })
     order.push(name)
   }
