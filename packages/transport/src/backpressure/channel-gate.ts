@@ -58,9 +58,13 @@ export class ChannelGate extends ConnectionGate {
 
   /** Thousands of waiting requests take more CPU time than their small results do in the queue. The first large result ends the exemption. */
   get #isExempt(): boolean {
-    const { queuedBytes, maxWriteQueueBytes } = this.#options
-    const { bytes, share } = channelSmallResults
-    return this.#lastResultBytes < bytes && queuedBytes() + this.#builtBytes < maxWriteQueueBytes * share
+    return (
+      this.#lastResultBytes < channelSmallResults.bytes && !this.#isNearLimit(this.#options.queuedBytes())
+    )
+  }
+
+  #isNearLimit(queuedBytes: number): boolean {
+    return queuedBytes + this.#builtBytes >= this.#options.maxWriteQueueBytes * channelSmallResults.share
   }
 
   /** Counts polls instead of time, because a queue cannot shrink while this process is busy. */
@@ -68,7 +72,9 @@ export class ChannelGate extends ConnectionGate {
     const { queuedBytes, maxWriteQueueBytes, link, clock } = this.#options
     const step = channelSteps[this.#step]
     if (step === undefined || link.ended) return
-    const bytes = queuedBytes()
+    const queued = queuedBytes()
+    // Near the limit, the rest of a turn may not fit.
+    const bytes = this.#isNearLimit(queued) ? queued + this.#builtBytes : queued
     if (!(bytes > this.#maxBytes)) return
     if (bytes < leastBytes || stillMs < step.patienceMs) {
       const nextMs = step.pollMs + (bytes < leastBytes ? 0 : stillMs)

@@ -45,7 +45,7 @@ t.test(
     const { gate, clock } = gateOf(() => queuedBytes, 64_000_000)
     let built = 0
     for (; gate.isOpen; built++) gate.count(4_000)
-    t.ok(built >= 12_000 && built <= 12_300, `${built} results`)
+    t.equal(built, 12_000)
     queuedBytes = 48_000_000
     await clock.advance(1)
     t.notOk(gate.isOpen)

@@ -63,15 +63,16 @@ for (const [kind, countOf] of Object.entries({
   'falls only with further messages': (queued: number, sent: number) => Math.max(queued, sent % mebibyte),
   'includes the traffic of others': (queued: number) => queued + mebibyte,
 }))
-  t.test(
-    `large results wait for room, and arrive at the channel's pace, if its count is: ${kind}`,
-    async (t) => {
-      const { transport } = channels(countOf)
-      const startMs = performance.now()
-      await burstsOfLargeResults(t, peers, transport, transport, { calls: 200, bytes: 50_000 })
-      t.ok(performance.now() - startMs < 3_000)
-    },
-  )
+  for (const bytes of [50_000, 100_000])
+    t.test(
+      `results of ${bytes} bytes wait for room, and arrive at the channel's pace, if its count is: ${kind}`,
+      async (t) => {
+        const { transport } = channels(countOf)
+        const startMs = performance.now()
+        await burstsOfLargeResults(t, peers, transport, transport, { calls: 200, bytes })
+        t.ok(performance.now() - startMs < 3_000)
+      },
+    )
 
 t.test(
   'a client that pauses for 2 s gets its results, and one that stops is closed with a warning',
