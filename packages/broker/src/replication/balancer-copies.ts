@@ -19,6 +19,8 @@ export interface BalancerCopiesOptions {
 }
 
 const intervalMs = 1_000
+/** Each denial is an entry in the audit log, so a denied report is repeated this seldom unless a copy lacks room. */
+const deniedIntervalMs = 60_000
 /** The size of the logs is summed so seldom that it reads this many in an interval. */
 const logsInInterval = 2_000
 /** The limit of a report. */
@@ -89,13 +91,17 @@ export class BalancerCopies {
   /** Reports until the signal aborts, and then rejects with its reason. */
   async keepReporting(signal: AbortSignal): Promise<never> {
     const { clock, logger } = this.#options
+    let deniedMs = -Infinity
     for (;;) {
       await sleep(clock, intervalMs, signal)
+      if (clock.now() - deniedMs < deniedIntervalMs && !this.#hasPausedCopy()) continue
+      deniedMs = -Infinity
       await raceSignal(this.#report(), signal).catch((err: unknown) => {
         signal.throwIfAborted()
         const code = errorCode(err)
+        if (code === 'STORE_NOT_AUTHORIZED') deniedMs = clock.now()
         // An authorization from before 0.12 may deny the command, which costs nothing while there is room.
-        if (code === 'STORE_NOT_AUTHORIZED' && this.#running().some((each) => this.isPaused(each)))
+        if (code === 'STORE_NOT_AUTHORIZED' && this.#hasPausedCopy())
           logger.warn(
             { code, err },
             'cannot tell the balancer that a copy lacks room, so it gets no other target; allow reportBalancerCopies for brokers',
@@ -143,6 +149,10 @@ export class BalancerCopies {
       if (fits) reservedBytes += restBytes
     }
     return spareBytes - reservedBytes
+  }
+
+  #hasPausedCopy(): boolean {
+    return this.#running().some((each) => this.isPaused(each))
   }
 
   #running(): Replica[] {

@@ -189,7 +189,7 @@ t.test('a broker that may not report is quiet, until one of its copies lacks roo
   await cluster.clock.advance(3_000)
   t.equal(calls, 0, 'an idle broker does not call')
   await drain(cluster, 3_000)
-  t.same([calls > 0, cluster.warned], [true, []])
+  t.same([calls, cluster.warned], [1, []], 'it does not repeat a denied report each second')
   disk.roomBytes = copied(cluster)
   await cluster.clock.advance(3_000)
   t.match(cluster.warned.join(), /allow reportBalancerCopies/)
