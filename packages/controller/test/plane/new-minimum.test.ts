@@ -130,3 +130,22 @@ t.test("an application's command sets the minimum in one transaction", async (t)
   cluster.state = decision.state
   t.same([engine.decodeAnswer(decision.answer), minima(), untrue(), leaderless()], [1, ['1'], [], waiting])
 })
+
+t.test('one partition without a leader does not cost a record for each led partition', async (t) => {
+  const cluster = new TestCluster({ brokers: [1, 2, 3] })
+  cluster.run('incrementalAlterConfigs', setting('2', ''))
+  cluster.create('large', [[2, 3], ...Array.from({ length: 200 }, () => [1, 2])])
+  for (const id of [2, 3]) cluster.beat(id, { wantFence: true })
+  const { engine } = cluster
+  const waiting = cluster.partition('large')
+  const { topicId, partitionId, partitionEpoch } = waiting
+  const replicas = [{ brokerId: 2 }]
+  const empty = { type: 'emptyReplicas', set: { topicId, partitionId, partitionEpoch, replicas } } as const
+  cluster.state = engine.fold(cluster.state, engine.encodeRecords([empty]), { now: 0 })
+  const { end } = cluster
+  cluster.run('incrementalAlterConfigs', setting('1', 'large'))
+  t.ok(cluster.end - end < 10, `${cluster.end - end} records`)
+  const remembering = [...cluster.image.partitions].filter((one) => one.eligibleLeaderReplicas.length > 0)
+  t.same([remembering.length, { ...remembering[0], partitionEpoch }], [1, { ...waiting }])
+  t.same(emptyOf(cluster.image, cluster.partition('large')), replicas)
+})

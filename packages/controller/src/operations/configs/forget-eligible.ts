@@ -8,6 +8,9 @@
 import type { Cluster } from '../../state/cluster.ts'
 import { writeChange, writeClearElr } from '../../state/emptiness.ts'
 
+/** Saving no more records than this does not justify rewriting the partitions without a leader. */
+const fewRecords = 50
+
 /** The partitions that a step may still visit. */
 export interface Budget {
   left: number
@@ -45,8 +48,20 @@ function topicsToClear({ topics, partitions }: Cluster, topicName: string): Iter
 
 function clearTopic(tx: Cluster, topicId: string, limit: number): void {
   const { rows } = tx.partitions
-  if (rows.offline.of(topicId) === 0 && rows.count(topicId) <= limit)
-    return writeClearElr(tx, tx.topics.get(topicId)!.name, [topicId])
+  const offline = rows.offline.of(topicId)
+  const isCheaperWhole = offline === 0 || rows.ledRemembering.of(topicId) - offline > fewRecords
+  if (isCheaperWhole && rows.count(topicId) <= limit) return clearAndRestore(tx, topicId)
   for (const { partitionId } of rows.ledRememberingOf(topicId, limit))
     writeChange(tx, { topicId, partitionId, eligibleLeaderReplicas: [], lastKnownElr: [] })
+}
+
+/** Clears a whole topic, and gives the partitions without a leader their lists back in the same transaction. */
+function clearAndRestore(tx: Cluster, topicId: string): void {
+  const { rows } = tx.partitions
+  const waiting =
+    rows.offline.of(topicId) === 0 ? [] : [...rows.of(topicId)].filter(({ leader }) => leader === -1)
+  writeClearElr(tx, tx.topics.get(topicId)!.name, [topicId])
+  for (const { partitionId, eligibleLeaderReplicas, lastKnownElr } of waiting)
+    if (eligibleLeaderReplicas.length + lastKnownElr.length > 0)
+      writeChange(tx, { topicId, partitionId, eligibleLeaderReplicas, lastKnownElr })
 }
