@@ -149,3 +149,19 @@ t.test('one partition without a leader does not cost a record for each led parti
   t.same([remembering.length, { ...remembering[0], partitionEpoch }], [1, { ...waiting }])
   t.same(emptyOf(cluster.image, cluster.partition('large')), replicas)
 })
+
+t.test('a topic that fits into a step is not split between two', async (t) => {
+  const cluster = new TestCluster({ brokers: [1, 2], partitionsInTurn })
+  cluster.run('incrementalAlterConfigs', setting('2', ''))
+  for (const topic of ['first', 'second'])
+    cluster.create(
+      topic,
+      Array.from({ length: 11 }, () => [1, 2]),
+    )
+  cluster.beat(2, { wantFence: true })
+  const cleared: number[] = []
+  cluster.onBatch = (_, before) =>
+    cleared.push([...cluster.engine.changes(before, cluster.state).partitions].length)
+  cluster.run('incrementalAlterConfigs', setting('1', 'first', 'second'))
+  t.same(cleared, [11, 11])
+})

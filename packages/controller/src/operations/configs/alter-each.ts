@@ -48,7 +48,8 @@ export function alterEach<R extends Altered>(
     })
   const keyOf = ({ resourceType, resourceName }: Resource): string => `${resourceType} ${resourceName}`
   const twice = repeated(resources.map(keyOf))
-  const budget = { left: at.isNested ? Infinity : clearedPerChange * settings.partitionsInTurn }
+  const total = at.isNested ? Infinity : clearedPerChange * settings.partitionsInTurn
+  const budget = { total, left: total }
   const alter = (resource: R, isResumed: boolean): Again | Failure | undefined => {
     if (!definitionsOf.has(resource.resourceType)) return resourceFault(resource)
     if (twice.has(keyOf(resource))) return failure('INVALID_REQUEST', 'the resource is named more than once')

@@ -13,6 +13,7 @@ const fewRecords = 50
 
 /** The partitions that a step may still visit. */
 export interface Budget {
+  readonly total: number
   left: number
 }
 
@@ -29,8 +30,10 @@ export function forgetEligible(tx: Cluster, topicName: string): void {
 export function forgetEligibleAhead(tx: Cluster, topicName: string, budget: Budget): boolean {
   const limits = new Map<string, number>()
   for (const topicId of topicsToClear(tx, topicName)) {
-    limits.set(topicId, budget.left)
-    budget.left -= tx.partitions.rows.count(topicId)
+    const count = tx.partitions.rows.count(topicId)
+    // A part of a topic takes a record for each partition, so a topic that fits into the next step waits for it.
+    if (count <= budget.left || count > budget.total) limits.set(topicId, budget.left)
+    budget.left -= count
     if (budget.left < 0) break
   }
   if (budget.left >= 0) return true
