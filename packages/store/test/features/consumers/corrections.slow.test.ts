@@ -46,6 +46,27 @@ t.test('a holder that cannot read gives the name up, and competes again once it 
   await until(async () => (await withdrawn()).length === 2)
 })
 
+t.test(
+  'a holder that gets no responses stops claiming the name, and competes again once it does',
+  async (t) => {
+    const { node, client, deposit, withdrawn } = await openConsuming(t, 0)
+    const start = (store: Any) => store.consume('pay', deposits, relay, { leaseMs: 400 })
+    const [, other] = [await start(node), await start(client)]
+    const caller = node.commands
+    const call = caller.call.bind(caller)
+    const unknown = Object.assign(new Error(), { code: 'STORE_OUTCOME_UNKNOWN' })
+    caller.call = (command: string, ...rest: unknown[]) =>
+      call(command, ...rest).then((result: unknown) =>
+        command.includes('consumer') ? Promise.reject(unknown) : result,
+      )
+    await until(() => other.isActive)
+    caller.call = call
+    await other.close()
+    await deposit('ann', 1)
+    await until(async () => (await withdrawn()).length === 1)
+  },
+)
+
 t.test('a close hands the name over without waiting for the lease', async (t) => {
   const { node, client } = await openConsuming(t, 0)
   const start = (store: Any) => store.consume('pay', deposits, relay, { leaseMs: 3_600_000 })

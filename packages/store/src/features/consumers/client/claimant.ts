@@ -22,6 +22,8 @@ export class Claimant {
   #last: Claim | undefined
   #coveredUntil: number | undefined
   #hasWarned = false
+  /** A claim may have reached the leader without a response, and nothing has come from there since. */
+  #isUnanswered = false
   /** The offset that `after: 'now'` stands for while claims fail with STORE_UPGRADE_PENDING. */
   #present: number | undefined
 
@@ -44,6 +46,18 @@ export class Claimant {
 
   /** @param isRenewal - whether only to keep the name, and never to take it */
   async claim(isRenewal: boolean): Promise<Claim> {
+    // A process that can send but not receive would otherwise keep the name with its claims, and never handle an event.
+    if (this.#isUnanswered && !isRenewal) await askConsumer(this.#ports, this.#spec.name, { kind: 'status' })
+    this.#isUnanswered = false
+    try {
+      return await this.#claim(isRenewal)
+    } catch (error) {
+      this.#isUnanswered = errorCode(error) === 'STORE_OUTCOME_UNKNOWN'
+      throw error
+    }
+  }
+
+  async #claim(isRenewal: boolean): Promise<Claim> {
     const { clock, nodeId } = this.#ports
     const { name, leaseMs, requested, isScheduled, onFailure } = this.#spec
     const { holder } = this
