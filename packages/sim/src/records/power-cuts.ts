@@ -42,11 +42,17 @@ async function survive(run: Run): Promise<void> {
   const away = nodes.splice(0, 1 + random.upTo((nodes.length - 1) >> 1))
   await stage.run(random.between(1.5, 3) * options.fetchTimeoutMs)
   await stage.run(options.fetchTimeoutMs, () => nodes.some(({ id }) => disks.members.get(id)!.disk.isWriting))
-  const inSync = [...history.image!.partitions]
+  let inSync = [...history.image!.partitions]
   for (const { disk } of disks.members.values()) disk.doubted.clear()
   await cut(run, nodes)
   if (random.chance(0.4)) {
     await stage.run(random() * random() * 2 * sessionTimeoutMs)
+    // A broker that returned late has left the ISR, and its partition may have committed records without it.
+    inSync = inSync.map((partition) => {
+      const now = history.image!.partitions.get([partition.topicId, partition.partitionId])!
+      const hasAll = (id: number): boolean => now.isr.includes(id) || now.eligibleLeaderReplicas.includes(id)
+      return { ...partition, isr: partition.isr.filter(hasAll) }
+    })
     await cut(run, nodes)
   }
   const isBack = (id: number): boolean => nodes.some((node) => node.id === id)
