@@ -119,6 +119,7 @@ export class ClusterBroker implements Broker {
       readOffset: () => this.#progress.offset,
       caughtUp: (offset) => this.#progress.caughtUp(offset, this.state),
       wantsFence: (sessionTimeoutMs) => this.#progress.wantsFence(sessionTimeoutMs),
+      onUnanswered: () => this.#progress.excuseLag(),
       onRegistered: (brokerEpoch) => {
         this.#displacement.firstEpoch = brokerEpoch
         this.#following = store.follow(readers, { readLog: false })

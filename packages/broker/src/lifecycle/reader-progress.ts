@@ -24,7 +24,7 @@ interface Wait {
   /** Infinity until a barrier has confirmed the image. */
   offset: Offset
   readonly state: BrokerStateName
-  readonly sinceMs: number
+  sinceMs: number
   readonly end: () => void
   readonly reject: (error: unknown) => void
   hasGivenUp: boolean
@@ -90,6 +90,12 @@ export class ReaderProgress {
 
   close(): void {
     this.#confirmation.close()
+  }
+
+  /** A heartbeat has failed. No barrier can succeed without the controller, so the time until now shows no lag of the image. */
+  excuseLag(): void {
+    for (const wait of this.#waits)
+      if (wait.offset === Infinity && !wait.hasGivenUp) wait.sinceMs = this.#options.clock.now()
   }
 
   /** Called for each heartbeat. */

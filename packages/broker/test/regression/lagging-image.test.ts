@@ -90,6 +90,33 @@ t.test('an unfenced broker does not serve by an image from before its fencing', 
   t.equal(cluster.broker(11).partitions.get(cluster.id.topicId, 0)!.role, 'follower')
 })
 
+t.test('a broker that loses the controller just after its unfencing does not ask to be fenced', async (t) => {
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) }
+  const cluster = await RecordCluster.begin(t, {}, 20_000)
+  await cluster.start(11, { open: (options: BrokerOptions) => openBroker({ ...options, logger }) })
+  await cluster.until(() => cluster.broker(11).serving)
+  cluster.cutOff(11)
+  await cluster.until(() => cluster.image.brokers.get(11)!.fenced)
+  const { store } = cluster.process(11)
+  const barrier = store.barrier.bind(store)
+  let barriers = 0
+  store.barrier = (options) => {
+    if (barriers++ === 0) cluster.cutOff(11)
+    return barrier(options)
+  }
+  cluster.network.heal()
+  await cluster.until(() => barriers > 0)
+  await cluster.clock.advance(90_000)
+  t.equal(cluster.broker(11).serving, false)
+  cluster.network.heal()
+  await cluster.until(() => cluster.broker(11).serving)
+  t.same(
+    warnings.filter((message) => message.includes('gives up its leaderships')),
+    [],
+  )
+})
+
 t.test(
   'with a current image, a start and a suspension take only the barrier before the registration',
   async (t) => {
