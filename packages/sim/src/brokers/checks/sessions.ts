@@ -102,6 +102,7 @@ export class SessionCheck {
     const { monitor, led, timeoutMs, minClockRate } = this.#options
     const { nowMs } = monitor
     if (nowMs < this.#lookedMs + lookEveryMs) return
+    const lastMs = this.#lookedMs
     this.#lookedMs = nowMs
     led.look()
     this.#checkSweeps(history)
@@ -120,6 +121,8 @@ export class SessionCheck {
         )
         continue
       }
+      // A heartbeat runs after its fetch has read the log, which on a stalled disk can end long after the crash.
+      if (monitor.attachmentMs(id) >= lastMs) known.aliveLedMs = led.ms
       const row = image?.brokers.get(id)
       check(
         led.ms - known.aliveLedMs < deadFor * timeoutMs + slackMs ||
