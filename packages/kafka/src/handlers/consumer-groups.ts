@@ -21,6 +21,7 @@ const disabled = failure(
   'UNSUPPORTED_VERSION',
   'group.coordinator.rebalance.protocols lacks consumer; add it, or set group.protocol=classic',
 )
+const abandoned = failure('COORDINATOR_NOT_AVAILABLE', 'the connection has closed')
 const hiddenTopics = failure(
   'TOPIC_AUTHORIZATION_FAILED',
   'the group has topics that the client may not describe',
@@ -69,6 +70,8 @@ function firstDenial(names: readonly string[], { access }: Call): Failure | unde
 async function submit(request: HeartbeatRequest, call: Call, services: Services) {
   const { groups, controller } = services
   for (let attempt = request; ;) {
+    // The member's retry on a new connection may have overtaken this request, whose list would then release partitions that it owns.
+    if (request.memberEpoch >= 0 && call.signal.aborted) return abandoned
     const result = await groups.submit('consumerHeartbeat', attempt)
     if (!('regexToMatch' in result)) return result
     if (request.subscribedTopicRegex !== null) await controller.currentImage()

@@ -27,6 +27,34 @@ t.test('a group gives the recorded responses throughout its life', async (t) => 
   t.strictSame(await consumerGroupScenario(kafka.bootstrapServers[0]!), recorded.trim().split('\n'))
 })
 
+t.test(
+  'a heartbeat that has waited is dropped if its connection has closed, but a leave is not',
+  async (t) => {
+    await using kafka = await startKafka({ settings, topics: ['t'] })
+    using client = await wireClient(kafka.bootstrapServers[0]!)
+    await client.request(api.FindCoordinator, { coordinatorKeys: ['g'] })
+    const members = async () => {
+      await delay(500)
+      const { groups } = await client.request(api.ConsumerGroupDescribe, { groupIds: ['g'] })
+      return groups[0]!.members.map(({ memberId }) => memberId)
+    }
+    const abandon = async (memberId: string, memberEpoch: number) => {
+      using other = await wireClient(kafka.bootstrapServers[0]!)
+      const fields = { memberId, memberEpoch, subscribedTopicNames: ['t'], topicPartitions: [] }
+      other
+        .request(api.ConsumerGroupHeartbeat, { groupId: 'g', rebalanceTimeoutMs: 1_000, ...fields })
+        .catch(() => undefined)
+    }
+    // The first heartbeat of a cluster waits until the controller has finalized a feature.
+    await abandon('late', 0)
+    await delay(500)
+    await join(client, { subscribedTopicNames: ['t'] })
+    t.same(await members(), ['m'])
+    await abandon('m', -1)
+    t.same(await members(), [])
+  },
+)
+
 t.test('subscriptions and descriptions follow the ACLs on topics', async (t) => {
   await using kafka = await startKafka({
     settings,

@@ -64,6 +64,7 @@ export class KafkaBroker {
     version: number,
     body: Encodable<Api['request']>,
     connection = new ConnectionState(),
+    signal = new AbortController().signal,
   ): Promise<Decoded<Api['response']> | undefined> {
     if (!this.broker.serving) return undefined
     const dialect = dialectOf(api, version)
@@ -83,7 +84,7 @@ export class KafkaBroker {
       listener: 'CLIENT',
       access: new ClientAccess(undefined, { ...client, api: api.name }),
       memory: memory as unknown as Call['memory'],
-      signal: new AbortController().signal,
+      signal,
       release: () => undefined,
     }
     const response = await handlers.find(({ table }) => table === api)!.handle(request, call, this.#services)

@@ -66,6 +66,7 @@ export class Clients {
     version: number,
     body: Encodable<Api['request']>,
     lateRate = 0,
+    signal?: AbortSignal,
   ): Promise<Decoded<Api['response']> | undefined> {
     const { random, fetchTimeoutMs, monitor } = this.options
     const leadersNow = (): KafkaBroker[] =>
@@ -78,7 +79,7 @@ export class Clients {
     if (isLate) monitor.reach.requestsDelayed += 1
     const response = new Promise<Decoded<Api['response']> | undefined>((resolve) => {
       clock.setTimer(fetchTimeoutMs * (isLate ? 2 + 4 * random() : random() / 50), () => {
-        target.handle(api, version, body).then(
+        target.handle(api, version, body, undefined, signal).then(
           (result) =>
             happens(0.02) ||
             clock.setTimer(result === undefined ? fetchTimeoutMs / 2 : 0, () => resolve(result)),

@@ -74,7 +74,17 @@ export class Members {
         subscribedTopicNames,
         topicPartitions,
       }
-      const response = await clients.request(groupCoordinator(groupId), ConsumerGroupHeartbeat, 1, request)
+      const connection = new AbortController()
+      const response = await clients.request(
+        groupCoordinator(groupId),
+        ConsumerGroupHeartbeat,
+        1,
+        request,
+        0,
+        connection.signal,
+      )
+      // A client closes the connection of a request that has timed out.
+      connection.abort()
       const result = response === undefined ? 'COORDINATOR' : kafkaCodeName(response.errorCode)
       if (isLeaving || monitor.nowMs >= owner.untilMs || !/NONE|COORDINATOR/.test(result)) return
       if (response?.errorCode !== 0) continue
