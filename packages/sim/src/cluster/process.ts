@@ -96,8 +96,10 @@ export class SimulatedProcess implements Host {
       logger: { ...silentLogger, warn: (fields, message) => this.#onWarning(fields, message) },
     }
     this.service = cluster.application.start(this)
-    // An application that opens the node inside a promise would hide this error.
-    if (this.#refusal !== undefined) throw this.#refusal
+    if (this.#refusal === undefined) return
+    // An application that opens the node inside a promise would hide this error, and keep this process among its running ones.
+    this.isCurrent = false
+    throw this.#refusal
   }
 
   get raft(): RaftNode {
