@@ -64,7 +64,7 @@ export class KafkaBroker {
     version: number,
     body: Encodable<Api['request']>,
     connection = new ConnectionState(),
-    signal = new AbortController().signal,
+    signal: AbortSignal = new AbortController().signal,
   ): Promise<Decoded<Api['response']> | undefined> {
     if (!this.broker.serving) return undefined
     const dialect = dialectOf(api, version)
