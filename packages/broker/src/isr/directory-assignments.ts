@@ -55,7 +55,7 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
   readonly #options: DirectoryAssignmentsOptions
   /** The epoch of this process's registration, once the readers have seen it. */
   #brokerEpoch: number | undefined
-  /** The controller elects a replica that has come back online only when it is assigned once more. */
+  /** A controller before release 0.12 elects a replica that has come back online only when it is assigned once more. */
   #returned: readonly Assignment[] = []
   readonly #reports = new Serial()
   /** Replicas that the image may still show in an offline directory from which this process has moved them. */

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import { type Failure, failure } from '../../failure.ts'
 import { doubtedReplicas } from '../../state/comparison.ts'
-import { OfflineDirectory } from '../../state/offline-directory.ts'
+import { isOfflineDirectory, OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Settings } from '../settings.ts'
 import { areFew, areMany, eachPartition } from './each-partition.ts'
 import { changePartition } from './change-partition.ts'
@@ -103,9 +103,11 @@ export function assignReplica(
   )
   changePartition(tx, before, { directories }, rules)
   const now = tx.partitions.get([topicId, partitionIndex])!
-  // A resumed replica may be the one that the partition waits for.
-  if (now.leader === -1 && hasOwnData(tx, brokerId) && hasDirectory(tx, brokerId, own))
-    changePartition(tx, now, { election: rules.election }, rules)
+  // A replica that returns may be the one that the partition waits for. Its broker's image may still show a leader.
+  if (now.leader === -1 && hasDirectory(tx, brokerId, own)) {
+    if (hasOwnData(tx, brokerId)) changePartition(tx, now, { election: rules.election }, rules)
+    else if (isOfflineDirectory(replicaDirectory(before, brokerId) ?? '')) changePartition(tx, now, {}, rules)
+  }
   if (hasDirectory(tx, brokerId, own) || !(isDamaged || now.isr.includes(brokerId))) return undefined
   const target = { isr: now.isr.filter((id) => id !== brokerId), election: rules.election }
   changePartition(tx, now, isDamaged ? { ...target, damagedReplica: brokerId } : target, rules)
