@@ -1,3 +1,4 @@
+import { errorCode } from '@quorate/base'
 import { backupStore, moveStore, restoreStore } from '@quorate/store'
 import { journal } from './definition.ts'
 import { restartEarly } from './early-restart.ts'
@@ -72,7 +73,13 @@ async function replaceVoter(stage: Stage): Promise<void> {
   if (old === quorum.leader) await site.finish('a transfer', quorum.leader.store.members.transferLeadership())
   quorum.replace(old, {}, newId)
   await quorum.heal(slowMs(site))
-  await site.finish('a removal', quorum.voters[0]!.store!.members.remove(id))
+  const { members } = quorum.voters[0]!.store!
+  // The connection to the leader may be from before a crash of its machine, which the first request finds out.
+  const removal = members.remove(id).catch(async (error: unknown) => {
+    if (errorCode(error) !== 'STORE_OUTCOME_UNKNOWN') throw error
+    if ((await members.list()).some((member) => member.id === id && member.isVoter)) await members.remove(id)
+  })
+  await site.finish('a removal', removal)
   old.kill(true)
   site.reach.votersRetired += 1
 }
