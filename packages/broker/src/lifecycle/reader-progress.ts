@@ -25,6 +25,8 @@ interface Wait {
   offset: Offset
   readonly state: BrokerStateName
   sinceMs: number
+  /** When a heartbeat first found the barrier overdue. */
+  overdueMs?: number | undefined
   readonly end: () => void
   readonly reject: (error: unknown) => void
   hasGivenUp: boolean
@@ -95,7 +97,10 @@ export class ReaderProgress {
   /** A heartbeat has failed. No barrier can succeed without the controller, so the time until now shows no lag of the image. */
   excuseLag(): void {
     for (const wait of this.#waits)
-      if (wait.offset === Infinity && !wait.hasGivenUp) wait.sinceMs = this.#options.clock.now()
+      if (wait.offset === Infinity && !wait.hasGivenUp) {
+        wait.sinceMs = this.#options.clock.now()
+        wait.overdueMs = undefined
+      }
   }
 
   /** Called for each heartbeat. */
@@ -110,6 +115,8 @@ export class ReaderProgress {
     // An image that lags does not show what the broker leads.
     const isLagging = wait.offset === Infinity
     if (!isLagging && !blocksPartitions(isFailing)) return false
+    // The last heartbeat may have waited through an outage and then succeeded, so the barrier gets time to follow it.
+    if (isLagging && clock.now() - (wait.overdueMs ??= clock.now()) < sessionTimeoutMs / 2) return false
     const cause = isLagging ? 'its lagging copy of the metadata' : 'a publisher or reader'
     const code: BrokerErrorCode = 'BROKER_NOT_SERVING'
     logger.warn(

@@ -84,7 +84,7 @@ t.test('an unfenced broker does not serve by an image from before its fencing', 
   const isFenced = () => cluster.image.brokers.get(11)!.fenced
   await cluster.until(() => !isFenced())
   await cluster.until(() => isFenced() || cluster.broker(11).serving)
-  t.same([cluster.broker(11).serving, isFenced()], [false, true], 'it asks to be fenced instead')
+  t.same([cluster.broker(11).serving, isFenced()], [false, true], 'it is fenced again instead')
   release()
   await cluster.until(() => cluster.broker(11).serving)
   t.equal(cluster.broker(11).partitions.get(cluster.id.topicId, 0)!.role, 'follower')
