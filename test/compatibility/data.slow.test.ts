@@ -1,7 +1,7 @@
 import { abandonedStop } from './data/abandoned-stop.ts'
 import { abstention } from './data/abstention.ts'
 import { addresses } from './data/addresses.ts'
-import { balancerRows } from './data/balancer.ts'
+import { balancerAtRest, balancerRepair, balancerRows } from './data/balancer.ts'
 import { replicasInDoubt } from './data/doubt.ts'
 import { firstLoad } from './data/first-load.ts'
 import { fleets } from './data/fleets.ts'
@@ -11,9 +11,11 @@ import { packedChecks } from './data/packed-checks.ts'
 import { packedTypes } from './data/packed-types.ts'
 import { partitions } from './data/partitions.ts'
 import { retargetedReassignment } from './data/reassignment.ts'
+import { replicatedShards } from './data/replicated-shards.ts'
 import { awaitedResumePoint } from './data/resume-point.ts'
 import { emptyReplicas, shardServers } from './data/shards.ts'
 import { backup, coordination, migrated, store } from './data/stores.ts'
+import { ownTakeover } from './data/takeover.ts'
 import { testFixture } from './data/test-fixture.ts'
 import { transactions } from './data/transactions.ts'
 import { witness } from './data/witness.ts'
@@ -43,3 +45,7 @@ testFixture('packed-checks', packedChecks)
 testFixture('empty-replicas', emptyReplicas)
 testFixture('balancer-rows', balancerRows)
 testFixture('shard-servers', shardServers)
+testFixture('replicated-shards', replicatedShards)
+testFixture('balancer-repair', balancerRepair)
+testFixture('balancer-at-rest', balancerAtRest)
+testFixture('own-takeover', ownTakeover)

@@ -46,8 +46,12 @@ async function readPartitions(path: string) {
   return { doubted, batches: await log.read(0, 1_000) }
 }
 
-/** Registers a broker as intact, and unfences it. @returns its epoch */
-export async function start({ execute, image }: Store<Controller>, brokerId: number): Promise<number> {
+/** Registers a broker as intact, with level 1 of `features`, and unfences it. @returns its epoch */
+export async function start(
+  { execute, image }: Store<Controller>,
+  brokerId: number,
+  features: readonly string[] = [],
+): Promise<number> {
   const previousBrokerEpoch = image.brokers.get(brokerId)?.brokerEpoch ?? -1
   const { brokerEpoch } = await execute.registerBroker({
     brokerId,
@@ -57,6 +61,7 @@ export async function start({ execute, image }: Store<Controller>, brokerId: num
     features: [
       ...supportedFeatures,
       { name: 'quorate.log.comparison', minSupportedVersion: 0, maxSupportedVersion: 2 },
+      ...features.map((name) => ({ name, minSupportedVersion: 0, maxSupportedVersion: 1 })),
     ],
     logDirs: [`disk-${brokerId}`],
     previousBrokerEpoch,

@@ -12,12 +12,12 @@ import type { Fixture } from './fixture.ts'
 type Metadata = Store<Controller>
 
 const controller = defineController({ sessionTimeoutMs: 300_000 })
-const openMetadata = (path: string): Promise<Metadata> =>
+export const openMetadata = (path: string): Promise<Metadata> =>
   openStore(controller, { path: join(path, 'metadata'), logger: silentLogger })
 const shardOf = ({ image }: Metadata): Partition => [...image.partitions][0]!
 const readJson = (file: string) => JSON.parse(readFileSync(file, 'utf8'))
 
-async function createTopic({ execute }: Metadata, name: string): Promise<void> {
+export async function createTopic({ execute }: Metadata, name: string): Promise<void> {
   await execute.createTopics({ topics: [{ name, assignments: [{ partitionIndex: 0, brokerIds: [1, 2] }] }] })
 }
 

@@ -13,7 +13,7 @@ import {
   encryptedArchive,
   forkedArchive,
 } from './archives.ts'
-import { balancerRows } from './balancer.ts'
+import { balancerAtRest, balancerRepair, balancerRows } from './balancer.ts'
 import { consumerFailures, consumerTrial } from './consumer-failures.ts'
 import { consumerOptions } from './consumer-options.ts'
 import { consumers } from './consumers.ts'
@@ -41,11 +41,13 @@ import { packedChecks } from './packed-checks.ts'
 import { packedTypes } from './packed-types.ts'
 import { partitions } from './partitions.ts'
 import { retargetedReassignment } from './reassignment.ts'
+import { replicatedShards } from './replicated-shards.ts'
 import { awaitedResumePoint } from './resume-point.ts'
 import { afterPurge, beforePurge, duringPurge, shedding, storedTags } from './rewrites.ts'
 import { emptyReplicas, shardServers } from './shards.ts'
 import { backup, coordination, migrated, store } from './stores.ts'
 import { tableLayout } from './table-layout.ts'
+import { ownTakeover } from './takeover.ts'
 import { transactions } from './transactions.ts'
 import { witness } from './witness.ts'
 
@@ -110,6 +112,10 @@ const fixtures = {
   'empty-replicas': emptyReplicas,
   'balancer-rows': balancerRows,
   'shard-servers': shardServers,
+  'replicated-shards': replicatedShards,
+  'balancer-repair': balancerRepair,
+  'balancer-at-rest': balancerAtRest,
+  'own-takeover': ownTakeover,
 }
 
 for (const [name, fixture] of Object.entries(fixtures)) {
