@@ -2,6 +2,7 @@
 import { chmodSync, copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, relative, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
+import { run } from '../../../release/run.ts'
 import { defaultJobs } from '../../../tools/test-runner/default-jobs.ts'
 import { runFile } from '../../../tools/test-runner/run-file.ts'
 import { extract, lastRelease, linkDependencies, replaceSources } from './checkout.ts'
@@ -24,6 +25,9 @@ chmodSync(scratch, 0o755)
 
 const [release, root] = [lastRelease(head), join(scratch, 'release')]
 extract(head, release, root)
+// One private name in a shared helper would otherwise leave out all tests of a package.
+const patch = join(head, 'test/compatibility/releases', release, 'tests.patch')
+if (existsSync(patch)) run('git', ['apply', '--unidiff-zero', patch], root)
 const selection = new Selection(root)
 const verdicts = selection
   .testFiles()
