@@ -8,7 +8,7 @@ import { isDone } from '../../admin/apply/plan.ts'
 import { topicWarnings } from '../../admin/config-warnings.ts'
 import { pairsOf } from '../../admin/names.ts'
 import type { Outcome } from '../../admin/outcome.ts'
-import { createTopic, deleteTopics, growTopic, listTopics } from '../../admin/topics.ts'
+import { createTopic, deleteTopics, growTopic, listTopics, shardWarnings } from '../../admin/topics.ts'
 import {
   clusterCommand,
   type ClusterCommandOptions,
@@ -74,7 +74,9 @@ export function addTopicCommands(program: Command, terminal: Terminal): void {
       }),
     )
   clusterCommand(topics.command('grow'))
-    .description('add partitions to a topic')
+    .description(
+      'add partitions to a topic, without moving data; warns of a topic on servers of shards, if you may describe the cluster',
+    )
     .argument('<name>')
     .requiredOption('--partitions <n>', 'new total number of partitions', numberFrom(1))
     .action(
@@ -82,7 +84,11 @@ export function addTopicCommands(program: Command, terminal: Terminal): void {
         terminal,
         (client, name: string, { partitions }: { readonly partitions: number }) =>
           growTopic(client, name, partitions),
-        { view: (grown) => linesOf(grown, ({ name, partitions }) => `${name} has ${partitions} partitions`) },
+        {
+          view: (grown) => linesOf(grown, ({ name, partitions }) => `${name} has ${partitions} partitions`),
+          // Growing needs no right to describe, and a failed check says nothing to the users of Kafka's brokers.
+          remains: (client, name: string) => shardWarnings(client, name).catch(() => []),
+        },
       ),
     )
   clusterCommand(topics.command('apply'))
