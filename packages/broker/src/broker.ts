@@ -263,6 +263,11 @@ export class ClusterBroker implements Broker {
     return this.#closed.promise
   }
 
+  /** Makes `error` the reason of its stop, unless it has one. */
+  blame(error: Error): void {
+    this.#error ??= error
+  }
+
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
@@ -390,8 +395,8 @@ export class ClusterBroker implements Broker {
     if (isHeartbeatWanted(this.id, change)) this.#driver.sendHeartbeat()
   }
 
-  async #shutDown(reason: Error | undefined): Promise<void> {
-    this.#error = reason
+  async #shutDown(given: Error | undefined): Promise<void> {
+    const reason = (this.#error ??= given)
     if (reason !== undefined) this.#logger.error({ err: reason }, 'broker stopped after an error')
     this.#stopping.abort()
     this.#progress.close()
@@ -401,7 +406,7 @@ export class ClusterBroker implements Broker {
     this.#confirmed?.close()
     await this.#records?.close()
     this.#driver.stopped()
-    if (reason !== undefined) this.#failed.resolve(reason)
+    if (this.#error !== undefined) this.#failed.resolve(this.#error)
     this.#closed.resolve()
   }
 }
