@@ -1,9 +1,11 @@
-import { RpcError } from '@quorate/transport'
+import { RpcError, type RpcErrorDetails } from '@quorate/transport'
 
 /** The codes of {@link ShardError}, and of this package's warnings. docs/reference/errors/shards.md explains each. */
 export type ShardErrorCode =
   | 'SHARD_BUSY'
   | 'SHARD_CLOSED'
+  | 'SHARD_CLUSTER_CHANGED'
+  | 'SHARD_CLUSTER_UNKNOWN'
   | 'SHARD_INPUT_INVALID'
   | 'SHARD_INPUT_TOO_LARGE'
   | 'SHARD_LISTENER_OPEN'
@@ -34,6 +36,11 @@ export class ShardError extends Error {
 }
 
 /** The form in which a {@link ShardError} reaches the caller of a handler. */
-export function refusalOf({ code, message }: Pick<ShardError, 'code' | 'message'>): RpcError {
-  return new RpcError(code, message, {}, { retriable: code === 'SHARD_BUSY' || code === 'SHARD_UNAVAILABLE' })
+export function refusalOf(
+  { code, message }: Pick<ShardError, 'code' | 'message'>,
+  details: RpcErrorDetails = {},
+): RpcError {
+  return new RpcError(code, message, details, {
+    retriable: code === 'SHARD_BUSY' || code === 'SHARD_UNAVAILABLE',
+  })
 }

@@ -18,8 +18,14 @@ export interface Limits {
   readonly recentBytes: number
   /** The recent groups of all replicas that are. */
   readonly pinnedBytes: number
-  /** The waiting requests and their results. One shard may use a quarter. */
+  /** The waiting requests and their results. One shard may use a quarter, and no more than is still free. */
   readonly waitingBytes: number
+  /** The open snapshots that repair or move replicas. */
+  readonly copies: number
+  /** The exports and imports that a server leads. */
+  readonly backups: number
+  /** The imports that other servers lead. */
+  readonly followedImports: number
 }
 
 /** Fits the messages to the frames of `transport`. */
@@ -34,5 +40,8 @@ export function limitsOf({ maxFrameBytes }: Pick<Transport, 'maxFrameBytes'>): L
     recentBytes: 64 * mebibyte,
     pinnedBytes: 128 * mebibyte,
     waitingBytes: 64 * mebibyte,
+    copies: 256,
+    backups: 16,
+    followedImports: 256,
   }
 }

@@ -26,6 +26,16 @@ export const shardMetrics = [
     kind: 'gauge',
     help: 'Memory of the recent groups, from which followers catch up',
   },
+  {
+    name: 'shard_held_replicas',
+    kind: 'gauge',
+    help: 'Replicas whose running call of the storage has taken maxLagMs or longer',
+  },
+  {
+    name: 'shard_failing_replicas',
+    kind: 'gauge',
+    help: 'Replicas for which a method of the storage has only thrown for maxLagMs or longer, and again within the last minute',
+  },
 ] as const
 
 type NameOf<Kind> = Extract<(typeof shardMetrics)[number], { kind: Kind }>['name']

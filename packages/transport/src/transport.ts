@@ -93,7 +93,11 @@ export interface Connection extends AsyncDisposable {
   close(): Promise<void>
 }
 
-/** A request-response transport for frames of bytes. Test an implementation with `@quorate/transport/conformance`. */
+/**
+ * A request-response transport for frames of bytes. Test an implementation with `@quorate/transport/conformance`.
+ *
+ * For the package `shards`, it must deliver each request at most once, because a repeated write is applied again.
+ */
 export interface Transport {
   /**
    * The largest frame in bytes that a request or a response may have. Raft, stores and brokers fit their messages to a limit of

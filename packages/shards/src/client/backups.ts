@@ -31,13 +31,15 @@ export async function* exportShard(
           { isRepeatable: true, route, signal },
         )
         route = sent.route
+        pace.excuse(sent.response.waitedMs ?? 0)
         return sent.response
       })
       decoder.push(piece)
       if (piece.bytes.length > 0) yield piece.bytes
     }
   } finally {
-    if (route !== undefined && piece?.isLast !== true) {
+    // The server also keeps the last piece, for a repetition.
+    if (route !== undefined) {
       const { address, shard } = route
       const end = async (): Promise<unknown> =>
         connections.to(address).request(endExportApi, { ...shard, stream })
@@ -61,12 +63,13 @@ export async function importShard(
     for (let index = 0, isLast = false; !isLast; index++) {
       const sent = await pace.next(async (maxBytes) => {
         const piece = await reader.read(maxBytes)
-        await calls.send(
+        const { response } = await calls.send(
           name,
           importApi,
           { stream, index, ...piece },
           { isRepeatable: !piece.isLast, signal },
         )
+        pace.excuse(response?.waitedMs ?? 0)
         return piece
       })
       isLast = sent.isLast

@@ -75,9 +75,11 @@ export class Calls {
         // Callers that give up early would otherwise stay with a silent leader.
         if (signal?.aborted === true) routes.check(route)
         signal?.throwIfAborted()
-        const code = errorCode(cause)
-        if (code !== 'SHARD_BUSY' && (code === 'SHARD_OUTCOME_UNKNOWN' || finalOf(cause) === undefined))
-          routes.forget(route)
+        const final = finalOf(cause)?.code
+        // A server of another cluster, which has got the leader's address, may refuse the login or the request.
+        const isStale =
+          final === undefined || final === 'SHARD_OUTCOME_UNKNOWN' || final === 'SHARD_NOT_AUTHORIZED'
+        if (isStale && errorCode(cause) !== 'SHARD_BUSY') routes.forget(route)
         if (isRepeatable || !isOutcomeUnknown(cause)) throw cause
         throw new ShardError(
           'SHARD_OUTCOME_UNKNOWN',

@@ -1,4 +1,5 @@
 import {
+  backgroundClock,
   checkedOptions,
   type Clock,
   fields,
@@ -8,10 +9,13 @@ import {
   loggerOption,
   number,
   onlyFields,
+  optional,
   type Random,
+  systemClock,
   text,
   withDefault,
 } from '@quorate/base'
+import { processWarnings } from '@quorate/base/internal'
 import { errorMessage } from '@quorate/broker/internal'
 import { packValue, unpackValue } from '@quorate/store/internal'
 import type { Address, LoginCredentials, Transport } from '@quorate/transport'
@@ -24,18 +28,24 @@ import { portChecks } from '../server/options.ts'
 import { exportShard, importShard } from './backups.ts'
 import { Calls, type ShardCallOptions } from './calls.ts'
 import { Routes, type ShardName } from './routes.ts'
+import { Servers } from './servers.ts'
 
 /** Options of {@link connectShards}. */
 export interface ConnectShardsOptions {
   /** The addresses of some shard servers. They name the leaders, which the client must also reach. */
   readonly servers: readonly Address[]
+  /**
+   * The id that `beginCluster` has set. The client then uses no other cluster. Without it, the client moves to a cluster that has replaced
+   * its own at the addresses in `servers`, and warns with SHARD_CLUSTER_CHANGED. @default that of the first server that responds
+   */
+  readonly clusterId?: string
   /** @default TCP */
   readonly transport?: Transport
   /** The client's login, such as `scramLogin`. @default anonymous, or the subject of its certificate */
   readonly credentials?: LoginCredentials
   /** Milliseconds for one call with its retries, or for one piece of an export or import. @default 30_000 */
   readonly timeoutMs?: number
-  /** Receives each retry at `debug`. @default none */
+  /** Receives each retry at `debug`. @default process warnings about the cluster's id */
   readonly logger?: Logger
   /** @default systemClock */
   readonly clock?: Clock
@@ -47,7 +57,7 @@ export interface ConnectShardsOptions {
  * Calls the leaders of shards. It retries reads, and writes that were certainly not written. Concurrent calls have no order.
  *
  * Changes, queries and results may hold what a store's rows may: JSON's values, `undefined`, `bigint`, `Uint8Array`, `Date`, `Map` and `Set`.
- * Results are frozen. Each method may throw SHARD_NOT_FOUND, SHARD_NOT_AUTHORIZED, SHARD_UNAVAILABLE or SHARD_CLOSED, and nothing is then
+ * Their objects and arrays are frozen. Each method may throw SHARD_NOT_FOUND, SHARD_NOT_AUTHORIZED, SHARD_UNAVAILABLE or SHARD_CLOSED, and nothing is then
  * written. It throws a TypeError for an invalid name.
  */
 export interface ShardClient<
@@ -69,7 +79,10 @@ export interface ShardClient<
    * @throws SHARD_INPUT_INVALID, SHARD_INPUT_TOO_LARGE, SHARD_STORAGE_FAILED, SHARD_RESULT_INVALID, the signal's reason
    */
   read(shard: ShardName, query: Query, options?: ShardCallOptions): Promise<Answer>
-  /** The number of a topic's shards. Each call asks a server. */
+  /**
+   * The number of a topic's shards. Each call asks a server, which waits up to 1 s for the newest metadata. Call it after a topic was
+   * deleted and created again: until then, a write may still reach the deleted one.
+   */
   shardCount(topicName: string, options?: ShardCallOptions): Promise<number>
   /**
    * Yields the bytes of a snapshot that has every write that was acknowledged before the iteration began. Writes continue meanwhile.
@@ -96,6 +109,7 @@ export interface ShardClient<
 
 const optionsCheck = onlyFields({
   servers: list(text(4_096), { min: 1, max: 1_024 }),
+  clusterId: optional(text(1_000)),
   timeoutMs: withDefault(number({ above: 0, max: 2 ** 31 - 1 }), 30_000),
   logger: loggerOption,
   ...portChecks,
@@ -111,11 +125,16 @@ const nameCheck = fields({ topicName: text(249), partitionId: integer(0) })
 export function connectShards<Change = unknown, Result = unknown, Query = unknown, Answer = unknown>(
   options: ConnectShardsOptions,
 ): ShardClient<Change, Result, Query, Answer> {
-  const { servers, timeoutMs, credentials, clock, random, logger, ...rest } = checkedOptions(
-    'connectShards',
-    optionsCheck,
-    options,
-  )
+  const {
+    servers: given,
+    clusterId,
+    timeoutMs,
+    credentials,
+    clock,
+    random,
+    logger,
+    ...rest
+  } = checkedOptions('connectShards', optionsCheck, options)
   const transport = rest.transport ?? tcp({ clock, logger })
   const { inputBytes, pieceBytes } = limitsOf(transport)
   const connections = new Connections({
@@ -125,7 +144,19 @@ export function connectShards<Change = unknown, Result = unknown, Query = unknow
     logger,
     ...(credentials && { credentials }),
   })
-  const routes = new Routes(connections, servers, random)
+  const servers = new Servers({
+    given,
+    clusterId,
+    connections,
+    clock: clock === systemClock ? backgroundClock : clock,
+    random,
+    logger: options.logger === undefined ? processWarnings(() => true, clock) : logger,
+  })
+  const routes = new Routes(servers, clock)
+  const close = (): Promise<void> => {
+    servers.close()
+    return connections.close()
+  }
   const callPorts = { connections, routes, timeoutMs, clock, random, logger }
   const calls = new Calls(callPorts)
   const ports = { ...callPorts, calls, pieceBytes }
@@ -142,21 +173,22 @@ export function connectShards<Change = unknown, Result = unknown, Query = unknow
       isRepeatable,
       signal,
     })
-    return unpackValue(response) as Value
+    return unpackResult(response) as Value
   }
   return {
     write: (shard, change, how) => call('write', shard, change, how?.signal),
     read: (shard, query, how) => call('read', shard, query, how?.signal),
     async shardCount(topicName, { signal } = {}) {
       const name = checkedOptions('shardCount', nameCheck, { topicName, partitionId: 0 })
-      return (await calls.retry(signal, (deadlineMs) => calls.until(deadlineMs, routes.locate(name), signal)))
-        .count
+      return calls.retry(signal, (deadlineMs) =>
+        calls.until(deadlineMs, routes.count(name.topicName), signal),
+      )
     },
     export: (shard, how = {}) => exportShard(checkedOptions('export', nameCheck, shard), how, ports),
     import: async (shard, source, how = {}) =>
       importShard(checkedOptions('import', nameCheck, shard), source, how, ports),
-    close: () => connections.close(),
-    [Symbol.asyncDispose]: () => connections.close(),
+    close,
+    [Symbol.asyncDispose]: close,
   }
 }
 
@@ -172,4 +204,13 @@ function packInput(input: unknown, maxBytes: number): Uint8Array {
     'SHARD_INPUT_TOO_LARGE',
     `the input has ${bytes.length} bytes, and the limit is ${maxBytes}`,
   )
+}
+
+function unpackResult(bytes: Uint8Array): unknown {
+  try {
+    return unpackValue(bytes)
+  } catch (cause) {
+    const message = `the request has succeeded, but its result cannot be read: ${errorMessage(cause)}`
+    throw new ShardError('SHARD_RESULT_INVALID', message, { cause })
+  }
 }

@@ -1,8 +1,8 @@
-import { errorCode, type Random } from '@quorate/base'
-import type { Address, ResponseOf } from '@quorate/transport'
+import type { Clock } from '@quorate/base'
+import type { Address } from '@quorate/transport'
 import { ShardError } from '../errors.ts'
-import { locateApi, type ShardAddress } from '../protocol/client-apis.ts'
-import type { Connections } from '../protocol/connections.ts'
+import type { ShardAddress } from '../protocol/client-apis.ts'
+import type { Located, Servers } from './servers.ts'
 
 /** Names a shard. */
 export interface ShardName {
@@ -21,33 +21,36 @@ export interface Route {
 }
 
 const maxRoutes = 100_000
-const maxServers = 1_024
-/** The servers that one attempt asks. */
-const maxAsked = 3
-/** A silent server costs this long before the next one is asked. */
-const locateTimeoutMs = 2_000
+/** A client whose leaders stay would miss that the other servers move. So it asks again after this time and this many calls. */
+const refreshMs = 1_000
+const refreshCalls = 20
 
-/** Finds and remembers the leaders of shards. Any server knows them all. */
+/** Remembers the leaders of shards. */
 export class Routes {
-  readonly #connections: Connections
-  readonly #given: readonly Address[]
-  /** The leaders that servers have named, by id. They stand in for given ones that have been replaced. */
-  readonly #named = new Map<number, Address>()
+  readonly #servers: Servers
+  readonly #clock: Clock
   readonly #routes = new Map<string, Route | Promise<Route>>()
-  /** Chooses the server to ask. */
-  #turn: number
+  /** By the topic's name. A route with another id leads to a deleted topic. */
+  readonly #topicIds = new Map<string, string>()
+  #refreshedMs: number
+  #calls = 0
 
-  constructor(connections: Connections, given: readonly Address[], random: Random) {
-    this.#turn = Math.floor(random() * given.length)
-    this.#connections = connections
-    this.#given = given
+  constructor(servers: Servers, clock: Clock) {
+    this.#servers = servers
+    this.#clock = clock
+    this.#refreshedMs = clock.now()
+    servers.onChange = () => this.#clear()
   }
 
   to(name: ShardName): Route | Promise<Route> {
     const key = keyOf(name)
     const known = this.#routes.get(key)
-    if (known !== undefined) return known
-    if (this.#routes.size === maxRoutes) this.#routes.clear()
+    if (known !== undefined && !('shard' in known)) return known
+    if (known !== undefined && known.shard.topicId === this.#topicIds.get(name.topicName)) {
+      if (++this.#calls >= refreshCalls) this.#refresh(known)
+      return known
+    }
+    if (this.#routes.size === maxRoutes) this.#clear()
     const finding = this.#find(name)
     this.#routes.set(key, finding)
     finding.then(
@@ -57,18 +60,20 @@ export class Routes {
     return finding
   }
 
-  /** The leader has refused or failed. The server that has named it may lag, so the next question goes to another. */
+  /** The leader has refused or failed. */
   forget(route: Route): void {
     if (this.#routes.get(keyOf(route.shard)) !== route) return
     this.#routes.delete(keyOf(route.shard))
-    this.#turn += 1
+    this.#servers.rotate()
   }
 
   /** The leader is slow or silent. Only the metadata tells which, so this asks another server in the background. */
   check(route: Route): void {
     if (route.isBeingChecked || route.hasMoved) return
     route.isBeingChecked = true
-    void this.locate(route.shard, route.address)
+    const { topicName, partitionId } = route.shard
+    void this.#servers
+      .locate({ topicName, partitionId }, route.address)
       .then(
         ({ leader }) => {
           route.hasMoved = leader?.address !== route.address
@@ -80,36 +85,36 @@ export class Routes {
       .finally(() => (route.isBeingChecked = false))
   }
 
-  /** Asks servers in turn until one responds, and not the one at `avoided` if there is another. */
-  async locate(
-    { topicName, partitionId }: ShardName,
-    avoided?: Address,
-  ): Promise<ResponseOf<typeof locateApi>> {
-    const all = [...new Set([...this.#given, ...this.#named.values()])]
-    const servers = all.length > 1 ? all.filter((address) => address !== avoided) : all
-    for (let turn = this.#turn, left = Math.min(servers.length, maxAsked); ; turn++) {
-      try {
-        const server = this.#connections.to(servers[turn % servers.length]!)
-        const found = await server.request(
-          locateApi,
-          { topicName, partitionId },
-          { timeoutMs: locateTimeoutMs },
-        )
-        const { leader } = found
-        if (leader === null) this.#turn = turn + 1
-        else if (this.#named.has(leader.id) || this.#named.size < maxServers)
-          this.#named.set(leader.id, leader.address)
-        return found
-      } catch (error) {
-        if (errorCode(error) === 'SHARD_NOT_FOUND') throw error
-        this.#turn = turn + 1
-        if (--left === 0) throw error
-      }
-    }
+  /** Counts a topic's shards after a barrier, which also outdates the routes to an earlier topic of its name. */
+  async count(topicName: string): Promise<number> {
+    return (await this.#locate({ topicName, partitionId: 0 }, true)).count
+  }
+
+  async #locate(name: ShardName, isFresh = false): Promise<Located> {
+    const found = await this.#servers.locate({ ...name, ...(isFresh && { isFresh }) })
+    // Either the topic is new, or the server lags behind one that has named the new topic.
+    if (!isFresh && found.topicId !== (this.#topicIds.get(name.topicName) ?? found.topicId))
+      return this.#locate(name, true)
+    if (this.#topicIds.size === maxRoutes) this.#clear()
+    this.#topicIds.set(name.topicName, found.topicId)
+    return found
+  }
+
+  #refresh({ shard: { topicName, partitionId }, address }: Route): void {
+    const nowMs = this.#clock.now()
+    if (nowMs - this.#refreshedMs < refreshMs || !this.#servers.areNamed) return
+    this.#refreshedMs = nowMs
+    this.#calls = 0
+    void this.#servers.ask(address, { topicName, partitionId })
+  }
+
+  #clear(): void {
+    this.#routes.clear()
+    this.#topicIds.clear()
   }
 
   async #find({ topicName, partitionId }: ShardName): Promise<Route> {
-    const { topicId, leader } = await this.locate({ topicName, partitionId })
+    const { topicId, leader } = await this.#locate({ topicName, partitionId })
     if (leader === null)
       throw new ShardError('SHARD_UNAVAILABLE', `${topicName}-${partitionId} has no leader`)
     return {

@@ -1,15 +1,42 @@
-/** Brings one replica to the position of another. Either may be the local one. */
+/** Brings a follower to the position of the local replica, or the local replica to that of a follower. */
 import { errorCode } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { comparePositions, isSame, type Position, sequenceOf } from '../format/position.ts'
 import { Pace } from '../protocol/pace.ts'
 import type { ReplicaEnd } from '../protocol/replication-apis.ts'
-import type { ReplicaPorts } from '../replica/replica.ts'
+import type { Replica, ReplicaPorts } from '../replica/replica.ts'
 
 /** A slow step continues at its receiver, and its repetition gets its response. Ten minutes of them end the attempt. */
 const maxAttempts = 20
+/** A local step waits as long for a call that holds the replica. */
+const maxLocalMs = 600_000
+const late = Symbol('late')
 const gainIntervalMs = 60_000
 /** So few groups are sent while the writes pause. */
 const fewGroups = 8
+
+/** The two replicas of one write or copy. */
+export interface Link {
+  readonly replica: Replica
+  readonly there: ReplicaEnd
+  /** No local step begins after it has aborted. */
+  readonly signal: AbortSignal
+}
+
+/** Runs a task of a copy under the local replica's lock. The limit ends only the copy, which frees its place for other shards. */
+export async function locally<Result>(
+  { replica, signal }: Link,
+  { clock }: ReplicaPorts,
+  task: () => Promise<Result>,
+): Promise<Result> {
+  const running = replica.locked(() => {
+    signal.throwIfAborted()
+    return task()
+  })
+  const result = await within(clock, maxLocalMs, running, late)
+  if (result === late) throw new Error(`a call of the leader's storage has not ended within ${maxLocalMs} ms`)
+  return result
+}
 
 /** Moves a sink from the position `at` towards its source. */
 export class CatchUp {
@@ -19,10 +46,17 @@ export class CatchUp {
   readonly #ports: ReplicaPorts
   readonly #pace: Pace
 
-  constructor(source: ReplicaEnd, sink: ReplicaEnd, at: Position, ports: ReplicaPorts) {
+  constructor(link: Link, sink: 'follower' | 'leader', at: Position, ports: ReplicaPorts) {
+    const here: ReplicaEnd = (name, request) => {
+      const askedMs = ports.clock.now()
+      return locally(link, ports, () => {
+        this.#pace.excuse(ports.clock.now() - askedMs)
+        return link.replica.step(name, request)
+      })
+    }
     this.at = at
-    this.#source = source
-    this.#sink = sink
+    this.#source = sink === 'follower' ? here : link.there
+    this.#sink = sink === 'follower' ? link.there : here
     this.#ports = ports
     this.#pace = new Pace(ports.clock, ports.limits.pieceBytes)
   }

@@ -1,10 +1,23 @@
+import { errorCode } from '@quorate/base'
 import type { ShardFollower } from '@quorate/broker'
 import { Serial } from '@quorate/broker/internal'
 import { comparePositions, type Position } from '../format/position.ts'
-import type { ReplicaEnd } from '../protocol/replication-apis.ts'
 import type { Replica } from '../replica/replica.ts'
-import { CatchUp } from './catch-up.ts'
+import { streakGapMs } from '../replica/storage-calls.ts'
+import { CatchUp, type Link, locally } from './catch-up.ts'
 import type { LeaderPorts } from './leader-ports.ts'
+
+/** A replica that cannot apply its groups for this long may be damaged, and gets a snapshot. */
+const failingMs = 5_000
+/** A snapshot does not help a full disk, so the next one comes much later. */
+const snapshotIntervalMs = 600_000
+
+/** The failures to apply the groups between this replica and one follower, at either end. */
+interface Failures {
+  sinceMs: number
+  lastMs: number
+  snapshotMs: number
+}
 
 /** Makes the followers of one replica equal to it, at the cost of what they have missed. */
 export class Copies {
@@ -13,6 +26,8 @@ export class Copies {
   readonly #onAdoption: () => void
   /** Two newer followers would otherwise both send everything. */
   readonly #adoptions = new Serial()
+  /** By the follower's id. */
+  readonly #failures = new Map<number, Failures>()
 
   constructor(replica: Replica, ports: LeaderPorts, onAdoption: () => void) {
     this.#replica = replica
@@ -23,23 +38,25 @@ export class Copies {
   /** The shard server's `copy`. */
   async copy(follower: ShardFollower, pauseWrites: () => Promise<void>): Promise<void> {
     const replica = this.#replica
-    const there = this.#ports.remote(follower)
-    const here = replica.end(follower.signal)
+    const link = { replica, there: this.#ports.remote(follower), signal: follower.signal }
     const stream = follower.token
-    const { position, isInDoubt } = await there('state', {})
+    // It would keep its place from the copies of other shards.
+    if (this.#ports.calls.isHeld(replica.stored.head.key))
+      throw new Error("a call of the leader's storage holds the replica")
+    const { position, isInDoubt } = await link.there('state', {})
     using _pin = replica.stored.history.pin()
     try {
-      await replica.locked(() => replica.trust())
+      await locally(link, this.#ports, () => replica.trust())
       if (comparePositions(position, replica.position) > 0)
-        await this.#adoptions.run(() => this.#adopt(there, here, position, `${stream} adopted`))
-      const catchUp = new CatchUp(here, there, position, this.#ports)
-      const count = isInDoubt ? undefined : await catchUp.groups()
-      if (count === undefined) {
+        await this.#adoptions.run(() => this.#adopt(link, position, follower))
+      const catchUp = new CatchUp(link, 'follower', position, this.#ports)
+      const snapshot = (): Promise<void> => {
         const { topicName, partitionId, brokerId } = follower
         const message = `sending a snapshot of ${topicName}-${partitionId} to broker ${brokerId}`
         this.#ports.logger.info({ topicName, partitionId, brokerId }, message)
-        await catchUp.snapshot(stream)
+        return catchUp.snapshot(stream)
       }
+      const count = await (isInDoubt ? snapshot() : this.#groupsOr(snapshot, catchUp, follower))
       if (count !== 0) await catchUp.untilClose()
       await pauseWrites()
       await catchUp.remainingGroups()
@@ -53,14 +70,49 @@ export class Copies {
    * Takes over what only a follower has: an interrupted write, or acknowledged ones if this disk is old. No replica is newer once this
    * leader has stored a version of its own term.
    */
-  async #adopt(there: ReplicaEnd, here: ReplicaEnd, newer: Position, stream: string): Promise<void> {
+  async #adopt(link: Link, newer: Position, follower: ShardFollower): Promise<void> {
     const before = this.#replica.position
     if (comparePositions(newer, before) <= 0) return
     try {
-      const catchUp = new CatchUp(there, here, before, this.#ports)
-      if ((await catchUp.groups()) === undefined) await catchUp.snapshot(stream)
+      const catchUp = new CatchUp(link, 'leader', before, this.#ports)
+      await this.#groupsOr(() => catchUp.snapshot(`${follower.token} adopted`), catchUp, follower)
     } finally {
       if (this.#replica.position !== before) this.#onAdoption()
     }
   }
+
+  /** Sends the missing groups, or a snapshot if they are gone or the sink keeps failing on them. @returns their number, if they suffice */
+  async #groupsOr(
+    snapshot: () => Promise<void>,
+    catchUp: CatchUp,
+    { brokerId }: ShardFollower,
+  ): Promise<number | void> {
+    const { clock } = this.#ports
+    const failures = this.#failures.get(brokerId) ?? { sinceMs: 0, lastMs: -Infinity, snapshotMs: -Infinity }
+    let count: number | undefined
+    try {
+      count = await catchUp.groups()
+    } catch (error) {
+      if (!isStorageError(error)) throw error
+      this.#failures.set(brokerId, failures)
+      const nowMs = clock.now()
+      if (nowMs - failures.lastMs > streakGapMs) failures.sinceMs = nowMs
+      failures.lastMs = nowMs
+      if (nowMs - failures.sinceMs < failingMs || nowMs - failures.snapshotMs < snapshotIntervalMs)
+        throw error
+      await snapshot().catch((cause: unknown) => {
+        // One that was interrupted has shown nothing.
+        if (isStorageError(cause)) failures.snapshotMs = clock.now()
+        throw cause
+      })
+      failures.snapshotMs = clock.now()
+      return undefined
+    }
+    failures.lastMs = -Infinity
+    return count ?? snapshot()
+  }
+}
+
+function isStorageError(error: unknown): boolean {
+  return errorCode(error) === 'SHARD_STORAGE_FAILED'
 }

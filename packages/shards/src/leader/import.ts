@@ -12,7 +12,8 @@ export async function importPiece(
   replica: Replica,
   partition: PartitionName,
   piece: Omit<StepRequest<'put'>, 'importedIn'>,
-  { server, termOf, remote, logger }: LeaderPorts,
+  { server, termOf, remote, places, logger }: LeaderPorts,
+  onStart: () => void,
 ): Promise<void> {
   let isApplied = false
   try {
@@ -22,8 +23,9 @@ export async function importPiece(
         // The version names the term, so no other term may continue the transfer.
         const request = { ...piece, stream: `${piece.stream} ${importedIn.join()}`, importedIn }
         await replica.locked(async () => {
+          onStart()
           await replica.trust()
-          await replica.put(request).finally(() => (isApplied = replica.stored.isInDoubt))
+          await replica.put(request, places.backups).finally(() => (isApplied = replica.stored.isInDoubt))
         })
         isApplied = true
         return request

@@ -1,85 +1,167 @@
 import { ShardError } from '../errors.ts'
-import type { Limits } from '../limits.ts'
+import { type LeaderPorts, outcomeUnknown, unavailable } from './leader-ports.ts'
 
-/** A request that waits for its group. */
+/** The client of a request. */
+export interface Caller {
+  /** The RPC layer retains the request, which may be larger than the schema's output. */
+  readonly inputBytes: number
+  /** Whether it has stopped waiting. The first call is expensive. */
+  hasLeft(): boolean
+  /** Whether it has yet to read earlier responses. */
+  isBlocked(): boolean
+}
+
+export interface Response {
+  readonly bytes: Uint8Array
+}
+
+/** A request that waits for its round. */
 export interface Waiting {
-  /** Present for a write. */
-  readonly change?: Uint8Array
-  /** Present for a read. It runs under the replica's lock, and returns its response with the bytes that this holds. */
-  readonly read?: () => Promise<{ readonly bytes: Uint8Array }>
-  /** Whether the client has yet to read earlier responses. */
-  readonly isBlocked?: (() => boolean) | undefined
-  readonly outcome: PromiseWithResolvers<{ readonly bytes: Uint8Array }>
-  /** What it counts towards the limit. */
-  bytes: number
-  /** A group with it has failed, and this change may have been the cause. */
-  isAlone: boolean
+  readonly caller: Caller
+  readonly outcome: PromiseWithResolvers<Response>
+  readonly sinceMs: number
+  /** What it counts towards the limit. Undefined once it has an outcome. */
+  bytes: number | undefined
+}
+
+export interface WaitingWrite extends Waiting {
+  readonly change: Uint8Array
+  /** The most changes of its group. It is finite once a group with it has failed. */
+  maxGroup: number
+}
+
+export interface WaitingRead extends Waiting {
+  /** It runs under the replica's lock, and returns its response with the bytes that this holds. */
+  readonly read: () => Promise<Response>
 }
 
 /** The objects of a waiting request, in the RPC layer and here. */
 const overheadBytes = 2_048
 /** What a change adds to its group, beside its own bytes. */
 const framingBytes = 5
+/** Only a request that has waited this long is checked for its caller, so that a shard without a backlog does not pay for that. */
+const backlogMs = 100
 
 /** The waiting requests of one shard. They share one limit of memory with those of all other shards. */
 export class RequestQueue {
-  readonly #limits: Limits
-  readonly #all: { bytes: number }
-  #waiting: Waiting[] = []
+  /** The last round has left requests behind. */
+  hasBacklog = false
+  readonly #ports: LeaderPorts
+  #writes: WaitingWrite[] = []
+  #reads: WaitingRead[] = []
   #bytes = 0
+  /** A failed group runs no reads, so they get the next round for themselves. */
+  #hasFailedGroup = false
 
-  constructor(limits: Limits, all: { bytes: number }) {
-    this.#limits = limits
-    this.#all = all
+  constructor(ports: LeaderPorts) {
+    this.#ports = ports
   }
 
   get isEmpty(): boolean {
-    return this.#waiting.length === 0
+    return this.#writes.length + this.#reads.length === 0
   }
 
-  /** A shard that is stuck must leave room for the others. */
+  get readCount(): number {
+    return this.#reads.length
+  }
+
+  /** Shards that are stuck must leave room for the others. */
   get isFull(): boolean {
-    const { waitingBytes } = this.#limits
-    return this.#all.bytes >= waitingBytes || this.#bytes >= waitingBytes / 4
+    const { limits, waiting } = this.#ports
+    return this.#bytes >= Math.min(limits.waitingBytes / 4, limits.waitingBytes - waiting.bytes)
   }
 
   /** @throws SHARD_BUSY */
-  add(
-    request: Pick<Waiting, 'change' | 'isBlocked' | 'read'>,
-    inputBytes: number,
-  ): Waiting['outcome']['promise'] {
-    if (this.isFull) throw new ShardError('SHARD_BUSY', 'too many requests are waiting')
-    const waiting: Waiting = { ...request, outcome: Promise.withResolvers(), bytes: 0, isAlone: false }
-    this.#waiting.push(waiting)
-    this.count(waiting, overheadBytes + inputBytes)
-    return waiting.outcome.promise.finally(() => this.count(waiting, -waiting.bytes))
+  addWrite(change: Uint8Array, caller: Caller): Promise<Response> {
+    const write = Object.assign(this.#waiting(caller), { change, maxGroup: Infinity })
+    this.#writes.push(write)
+    return this.#admit(write, change.length)
+  }
+
+  /** @throws SHARD_BUSY */
+  addRead(read: WaitingRead['read'], queryBytes: number, caller: Caller): Promise<Response> {
+    const waiting = Object.assign(this.#waiting(caller), { read })
+    this.#reads.push(waiting)
+    return this.#admit(waiting, queryBytes)
   }
 
   count(waiting: Waiting, bytes: number): void {
+    if (waiting.bytes === undefined) return
     waiting.bytes += bytes
     this.#bytes += bytes
-    this.#all.bytes += bytes
+    this.#ports.waiting.bytes += bytes
   }
 
-  /** Removes the requests of the next group. */
-  nextGroup(): Waiting[] {
-    let room = this.#limits.groupBytes
+  /** Removes the writes of the next group. */
+  nextGroup(maxChanges: number): WaitingWrite[] {
+    const skips = this.#hasFailedGroup && this.#reads.length > 0
+    this.#hasFailedGroup = false
+    const group: WaitingWrite[] = []
+    const nowMs = this.#ports.clock.now()
+    let room = this.#ports.limits.groupBytes
+    let limit = maxChanges
     let count = 0
-    for (const { change, isAlone } of this.#waiting) {
-      room -= change === undefined ? 0 : change.length + framingBytes
-      if (count > 0 && (isAlone || room < 0)) break
+    for (const write of skips ? [] : this.#writes) {
+      if (!this.#drops(write, nowMs)) {
+        room -= write.change.length + framingBytes
+        limit = Math.min(limit, write.maxGroup)
+        if (group.length > 0 && (room < 0 || group.length >= limit)) break
+        group.push(write)
+      }
       count += 1
-      if (isAlone) break
     }
-    return this.#waiting.splice(0, count)
+    this.#writes.splice(0, count)
+    this.hasBacklog = this.#writes.length > 0
+    return group
   }
 
-  /** Returns requests to the front. */
-  putBack(requests: readonly Waiting[]): void {
-    if (requests.length > 0) this.#waiting = [...requests, ...this.#waiting]
+  /** Removes the oldest read. @returns `undefined` if there is none, or if its caller has left */
+  nextRead(nowMs: number): WaitingRead | undefined {
+    const read = this.#reads.shift()
+    return read === undefined || this.#drops(read, nowMs) ? undefined : read
   }
 
-  rejectAll(error: ShardError): void {
-    for (const { outcome } of this.#waiting.splice(0)) outcome.reject(error)
+  /** The storage has thrown for this group, and is unchanged. One change must not fail the others, so each half is tried again. */
+  groupFailed(writes: readonly WaitingWrite[], error: Error): void {
+    this.#hasFailedGroup = true
+    for (const write of writes) write.maxGroup = Math.ceil(writes.length / 2)
+    if (writes.length > 1) this.#writes = [...writes, ...this.#writes]
+    else for (const { outcome } of writes.length === 1 ? writes : this.#reads.splice(0)) outcome.reject(error)
+  }
+
+  /** Frees the memory of the requests that no caller awaits, while no round takes them. */
+  dropAbandoned(): void {
+    this.#writes = this.#writes.filter((write) => !this.#drops(write, Infinity))
+    this.#reads = this.#reads.filter((read) => !this.#drops(read, Infinity))
+  }
+
+  /** The clients may repeat these requests elsewhere, apart from a write that a failed storage has seen. */
+  rejectAll(cause: unknown): void {
+    if (this.isEmpty) return
+    const error = unavailable(cause)
+    const errorOfTried = this.#ports.calls.failure === undefined ? error : outcomeUnknown(cause)
+    for (const { outcome, maxGroup } of this.#writes.splice(0))
+      outcome.reject(maxGroup === Infinity ? error : errorOfTried)
+    for (const { outcome } of this.#reads.splice(0)) outcome.reject(error)
+  }
+
+  #waiting(caller: Caller): Waiting {
+    if (this.isFull) throw new ShardError('SHARD_BUSY', 'too many requests are waiting')
+    return { caller, outcome: Promise.withResolvers(), sinceMs: this.#ports.clock.now(), bytes: 0 }
+  }
+
+  #admit(waiting: Waiting, bytes: number): Promise<Response> {
+    this.count(waiting, overheadBytes + Math.max(bytes, waiting.caller.inputBytes))
+    return waiting.outcome.promise.finally(() => {
+      this.count(waiting, -waiting.bytes!)
+      waiting.bytes = undefined
+    })
+  }
+
+  /** Under overload, running the requests of departed callers would make all later ones late too. */
+  #drops({ caller, outcome, sinceMs }: Waiting, nowMs: number): boolean {
+    if (nowMs - sinceMs < backlogMs || !caller.hasLeft()) return false
+    outcome.reject(new ShardError('SHARD_UNAVAILABLE', 'the client has stopped waiting'))
+    return true
   }
 }

@@ -1,3 +1,4 @@
+import { afterOthers } from '@quorate/base'
 import type { ShardFollower } from '@quorate/broker'
 import { errorMessage, type PartitionName } from '@quorate/broker/internal'
 import { packValue } from '@quorate/store/internal'
@@ -8,25 +9,40 @@ import type { Limits } from '../limits.ts'
 import type { Replica } from '../replica/replica.ts'
 import { CatchUp } from './catch-up.ts'
 import { type LeaderPorts, outcomeUnknown, unavailable } from './leader-ports.ts'
-import type { RequestQueue, Waiting } from './request-queue.ts'
+import type { RequestQueue, Response, Waiting, WaitingWrite } from './request-queue.ts'
 
-type Response = { readonly bytes: Uint8Array } | Error
+/** The responses, the writes and the copies of a shard wait for a round's reads. */
+const minReadsMs = 100
+/** Distant followers get longer rounds, so that the confirmation takes only a small share of each. */
+const readsPerConfirmation = 10
+/** A synchronous storage stops the whole server for this long, and for one more query. */
+const maxTurnMs = 20
 
 /** One round of a leader: it applies the waiting changes, runs the waiting reads, and sends one request to each follower. */
 export class Round {
+  /** How long the slowest follower has taken to respond, in this round or else in an earlier one. */
+  confirmationMs: number
   readonly #replica: Replica
   readonly #partition: PartitionName
   readonly #queue: RequestQueue
   readonly #ports: LeaderPorts
   /** Undefined until the shard server has called `apply`. */
   #term: Term | undefined
-  #writes: Waiting[] = []
-  #reads: Waiting[] = []
-  readonly #responses = new Map<Waiting, Response>()
+  #writes: WaitingWrite[] = []
+  readonly #reads: Waiting[] = []
+  readonly #responses = new Map<Waiting, Response | Error>()
+  #isAbandoned = false
   #hasTakenRequests = false
   #isConfirmed = false
 
-  constructor(replica: Replica, partition: PartitionName, queue: RequestQueue, ports: LeaderPorts) {
+  constructor(
+    replica: Replica,
+    partition: PartitionName,
+    queue: RequestQueue,
+    ports: LeaderPorts,
+    confirmationMs: number,
+  ) {
+    this.confirmationMs = confirmationMs
     this.#replica = replica
     this.#partition = partition
     this.#queue = queue
@@ -55,6 +71,12 @@ export class Round {
     return true
   }
 
+  /** Ends its callers' wait, because it can no longer succeed. A call of the storage keeps the replica's lock until it ends. */
+  abandon(cause: unknown): void {
+    this.#isAbandoned = this.#hasTakenRequests
+    this.#fail(cause)
+  }
+
   async #apply(term: Term): Promise<{ previous: Position; group: Version | undefined }> {
     const replica = this.#replica
     await replica.trust()
@@ -62,20 +84,22 @@ export class Round {
     const order = compareTerms(term, previous)
     if (order < 0) throw this.#ahead(term)
     this.#hasTakenRequests = true
-    for (const request of this.#queue.nextGroup()) (request.read ? this.#reads : this.#writes).push(request)
+    this.#writes = this.#queue.nextGroup(replica.stored.groupSize.changes)
+    const { readCount } = this.#queue
     // Without a version of its own term, the leader could adopt a write that this read has missed.
-    const needsGroup = this.#writes.length > 0 || (this.#reads.length > 0 && order > 0)
-    const changes = this.#writes.map(({ change }) => change!)
+    const needsGroup = this.#writes.length > 0 || (readCount > 0 && order > 0)
+    const changes = this.#writes.map(({ change }) => change)
     const group = needsGroup ? nextGroup(replica.stored.head, term, this.#ports.revision, changes) : undefined
     if (group !== undefined) await this.#store(group)
-    await this.#runReads()
+    if (readCount > 0) await this.#runReads(readCount)
     return { previous, group }
   }
 
   async #store(group: Version): Promise<void> {
     const { stored } = this.#replica
     const results = await stored.apply([group]).catch((error: unknown) => {
-      if (!stored.isInDoubt) this.#retryAlone(error as Error)
+      if (!stored.isInDoubt && !this.#isAbandoned)
+        this.#queue.groupFailed(this.#writes.splice(0), error as Error)
       throw error
     })
     const isValid =
@@ -88,31 +112,34 @@ export class Round {
     }
   }
 
-  /** The storage is unchanged. One change must not fail the others of its group. */
-  #retryAlone(error: Error): void {
-    const writes = this.#writes.splice(0)
-    const reads = this.#reads.splice(0)
-    for (const write of writes) write.isAlone = true
-    if (writes.length > 1) return this.#queue.putBack([...writes, ...reads])
-    for (const { outcome } of writes.length === 1 ? writes : reads) outcome.reject(error)
-    if (writes.length === 1) this.#queue.putBack(reads)
-  }
-
-  async #runReads(): Promise<void> {
+  /** It leaves the rest to the next round when its results or its time reach their limits. */
+  async #runReads(count: number): Promise<void> {
+    const { clock, limits } = this.#ports
+    const { targetMs } = this.#replica.stored.groupSize
+    let turnMs = clock.now()
+    const endMs =
+      turnMs + Math.max(minReadsMs, Math.min(readsPerConfirmation * this.confirmationMs, targetMs))
     let heldBytes = 0
-    for (const [index, request] of this.#reads.entries()) {
-      // Results wait in memory for the followers, so large ones take several rounds.
-      if (heldBytes > (this.#queue.isFull ? this.#ports.limits.groupBytes : this.#ports.limits.resultBytes))
-        return this.#queue.putBack(this.#reads.splice(index))
-      const response =
-        request.isBlocked?.() === true
-          ? new ShardError('SHARD_BUSY', 'the client has not read its earlier responses')
-          : await request.read!().catch((error: unknown) => error as Error)
+    for (let index = 0; index < count && !this.#isAbandoned; index++) {
+      const nowMs = clock.now()
+      // Results wait in memory for the followers.
+      if (nowMs > endMs || heldBytes > (this.#queue.isFull ? limits.groupBytes : limits.resultBytes))
+        return void (this.#queue.hasBacklog = true)
+      const request = this.#queue.nextRead(nowMs)
+      if (request === undefined) continue
+      this.#reads.push(request)
+      if (nowMs - turnMs > maxTurnMs) {
+        await afterOthers()
+        turnMs = clock.now()
+      }
+      const response = request.caller.isBlocked()
+        ? new ShardError('SHARD_BUSY', 'the client has not read its earlier responses')
+        : await request.read().catch((error: unknown) => error as Error)
       heldBytes += this.#keep(request, response)
     }
   }
 
-  #keep(request: Waiting, response: Response): number {
+  #keep(request: Waiting, response: Response | Error): number {
     const bytes = 'bytes' in response ? response.bytes.length : 0
     this.#responses.set(request, response)
     this.#queue.count(request, bytes)
@@ -120,12 +147,19 @@ export class Round {
   }
 
   async #send(follower: ShardFollower, previous: Position, group: Version | undefined): Promise<void> {
-    const { remote, isInSync } = this.#ports
+    const { remote, isInSync, clock } = this.#ports
     const there = remote(follower)
+    const startMs = clock.now()
     const position = await there('append', { previous, groups: group === undefined ? [] : [group.bytes] })
+    this.confirmationMs = clock.now() - startMs
     // After an adoption, a healthy follower lacks the adopted groups.
     if (!isSame(position, group?.position ?? previous))
-      await new CatchUp(this.#replica.end(follower.signal), there, position, this.#ports).remainingGroups()
+      await new CatchUp(
+        { replica: this.#replica, there, signal: follower.signal },
+        'follower',
+        position,
+        this.#ports,
+      ).remainingGroups()
     this.#isConfirmed ||= isInSync(follower)
   }
 
@@ -152,11 +186,11 @@ export class Round {
     }
   }
 
-  /** The writes that are left here have changed the replica. */
+  /** The writes that are left here have changed the replica, or still may. */
   #fail(error: unknown): void {
     for (const { outcome } of this.#writes) outcome.reject(outcomeUnknown(error))
     for (const { outcome } of this.#reads) outcome.reject(unavailable(error))
-    if (!this.#hasTakenRequests) this.#queue.rejectAll(unavailable(error))
+    if (!this.#hasTakenRequests) this.#queue.rejectAll(error)
   }
 
   /** Either a later leadership of this server has adopted a version, or the metadata has gone back without a restore. */
@@ -169,7 +203,7 @@ export class Round {
 }
 
 /** Serializes a result at once, because the storage may change or reuse it. */
-export function responseOf(result: unknown, { resultBytes }: Limits): Response {
+export function responseOf(result: unknown, { resultBytes }: Limits): Response | Error {
   try {
     const bytes = packValue(result)
     if (bytes.length <= resultBytes) return { bytes }

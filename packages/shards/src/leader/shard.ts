@@ -1,12 +1,14 @@
+import { afterOthers } from '@quorate/base'
 import type { PartitionName } from '@quorate/broker/internal'
 import { unpackValue } from '@quorate/store/internal'
 import type { Piece } from '../format/snapshot-stream.ts'
+import type { Waited } from '../protocol/client-apis.ts'
 import type { StepRequest } from '../protocol/replication-apis.ts'
 import type { Replica } from '../replica/replica.ts'
 import { Copies } from './copy.ts'
 import { importPiece } from './import.ts'
 import type { LeaderPorts } from './leader-ports.ts'
-import { RequestQueue } from './request-queue.ts'
+import { type Caller, RequestQueue, type Response } from './request-queue.ts'
 import { responseOf, Round } from './round.ts'
 
 /** A local replica, with what it does while it leads. The shard server refuses each round while it does not. */
@@ -17,6 +19,8 @@ export class Shard {
   readonly #ports: LeaderPorts
   readonly #queue: RequestQueue
   #running: Promise<void> | undefined
+  #round: Round | undefined
+  #confirmationMs = 0
   /** The shard server runs the pieces in order. */
   #lastImport: Promise<unknown> | undefined
   /** After an adoption, followers that count as equal are behind until a round has succeeded. */
@@ -27,45 +31,58 @@ export class Shard {
     this.replica = replica
     this.partition = partition
     this.#ports = ports
-    this.#queue = new RequestQueue(ports.limits, ports.waiting)
+    this.#queue = new RequestQueue(ports)
     this.copies = new Copies(replica, ports, () => {
       this.#needsRound = true
       this.leadershipChanged()
     })
   }
 
-  async write(change: Uint8Array): Promise<Uint8Array> {
-    return (await this.#request({ change }, change.length)).bytes
+  async write(change: Uint8Array, caller: Caller): Promise<Uint8Array> {
+    return (await this.#served(this.#queue.addWrite(change, caller))).bytes
   }
 
   /** @param query - serialized, because a waiting one is counted by its bytes */
-  async read(query: Uint8Array, isBlocked: (() => boolean) | undefined): Promise<Uint8Array> {
+  async read(query: Uint8Array, caller: Caller): Promise<Uint8Array> {
     const { stored } = this.replica
-    const read = async (): Promise<{ readonly bytes: Uint8Array }> => {
+    const read = async (): Promise<Response> => {
       const result = await stored.call('query', () => stored.data.query(unpackValue(query)))
       const response = responseOf(result, this.#ports.limits)
       if ('bytes' in response) return response
       throw response
     }
-    return (await this.#request({ read, isBlocked }, query.length)).bytes
+    return (await this.#served(this.#queue.addRead(read, query.length, caller))).bytes
   }
 
   /** The first piece is a read, so the snapshot has every acknowledged write, and nothing that an election could undo. */
-  async export(request: StepRequest<'take'>): Promise<Piece> {
-    const read = (): Promise<Piece> => this.replica.take(request, this.#ports.places.backups)
-    if (request.index > 0) return this.replica.locked(read)
+  async export(request: StepRequest<'take'>, caller: Caller): Promise<Piece & Waited> {
+    const { clock, places } = this.#ports
+    const askedMs = clock.now()
+    let workMs = 0
+    const read = async (): Promise<Piece> => {
+      const startMs = clock.now()
+      return this.replica.take(request, places.backups).finally(() => (workMs = clock.now() - startMs))
+    }
     try {
-      return (await this.#request({ read }, 0)) as Piece
+      const piece = await (request.index > 0
+        ? this.replica.locked(read)
+        : (this.#served(this.#queue.addRead(read, 0, caller)) as Promise<Piece>))
+      return { ...piece, waitedMs: Math.max(0, clock.now() - askedMs - workMs) }
     } catch (error) {
-      this.replica.abandon(request.stream)
+      if (request.index === 0) this.replica.abandon(request.stream)
       throw error
     }
   }
 
-  import(piece: Omit<StepRequest<'put'>, 'importedIn'>): Promise<void> {
-    const imported = importPiece(this.replica, this.partition, piece, this.#ports)
+  async import(piece: Omit<StepRequest<'put'>, 'importedIn'>): Promise<Waited> {
+    const { clock } = this.#ports
+    const askedMs = clock.now()
+    let waitedMs = 0
+    const onStart = (): void => void (waitedMs = clock.now() - askedMs)
+    const imported = importPiece(this.replica, this.partition, piece, this.#ports, onStart)
     this.#lastImport = Promise.allSettled([imported])
-    return imported
+    await imported
+    return { waitedMs }
   }
 
   /** This server has been elected, or the ISR that it leads has changed. A round that was refused may succeed now. */
@@ -74,13 +91,28 @@ export class Shard {
     if (this.#isWoken) this.#running ??= this.#run()
   }
 
+  /** Refuses the requests that no round has taken. */
+  refuseWaiting(cause: Error): void {
+    this.#queue.rejectAll(cause)
+  }
+
+  /** This server can acknowledge nothing more, so no caller needs to wait for a round, which may hang. */
+  abandon(cause: Error): void {
+    this.#round?.abandon(cause)
+    this.#queue.rejectAll(cause)
+  }
+
+  /** A call holds the replica, so no round looks at the queue. */
+  held(): void {
+    this.#queue.dropAbandoned()
+  }
+
   /** Resolves when no request waits. */
   async idle(): Promise<void> {
     await Promise.all([this.#running, this.#lastImport])
   }
 
-  #request(...request: Parameters<RequestQueue['add']>): ReturnType<RequestQueue['add']> {
-    const outcome = this.#queue.add(...request)
+  #served(outcome: Promise<Response>): Promise<Response> {
     this.#running ??= this.#run()
     return outcome
   }
@@ -89,8 +121,13 @@ export class Shard {
     do {
       const wasNeeded = this.#needsRound
       this.#needsRound = this.#isWoken = false
-      const hasSucceeded = await new Round(this.replica, this.partition, this.#queue, this.#ports).run()
+      this.#round = new Round(this.replica, this.partition, this.#queue, this.#ports, this.#confirmationMs)
+      const hasSucceeded = await this.#round.run()
+      this.#confirmationMs = this.#round.confirmationMs
+      this.#round = undefined
       this.#needsRound ||= wasNeeded && !hasSucceeded
+      // Without followers, a synchronous storage would run its whole backlog in one turn of the event loop.
+      if (this.#queue.hasBacklog && !this.#queue.isEmpty) await afterOthers()
     } while (this.#isWoken || !this.#queue.isEmpty)
     this.#running = undefined
   }

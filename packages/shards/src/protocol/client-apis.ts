@@ -12,18 +12,31 @@ const name = { topicName: z.string().max(249), partitionId: z.int().min(0) }
 const shard = { ...name, topicId: z.string().max(100) }
 export type ShardAddress = z.infer<z.ZodObject<typeof shard>>
 
-export const locateApi = defineApi({
+const clusterId = z.string().max(1_000)
+const Server = z.object({ id: z.int(), address: z.string() })
+export type Server = z.infer<typeof Server>
+
+/** The servers that one response names beside the leader. */
+export const maxNamedServers = 5
+/** What a server says about its cluster, in a response to LocateShard 1 and in the details of its refusals. */
+export const Membership = z.object({ clusterId, servers: z.array(Server).max(maxNamedServers) })
+export type Membership = z.infer<typeof Membership>
+
+const Locate = z.object({
+  ...name,
+  /** A server of another cluster refuses. */
+  clusterId: clusterId.optional(),
+  /** The server takes a barrier first. */
+  isFresh: z.boolean().optional(),
+})
+const Located = z.object({ topicId: shard.topicId, count: z.int().min(1), leader: Server.nullable() })
+
+export const locateApi = defineApi<z.infer<typeof Locate>, z.infer<typeof Located> & Partial<Membership>>({
   key: 1_100,
   name: 'LocateShard',
   versions: [
-    {
-      request: z.object(name),
-      response: z.object({
-        topicId: shard.topicId,
-        count: z.int().min(1),
-        leader: z.object({ id: z.int(), address: z.string() }).nullable(),
-      }),
-    },
+    { request: z.object(name), response: Located },
+    { request: Locate, response: Located.extend(Membership.shape) },
   ],
 })
 
@@ -33,19 +46,33 @@ export const writeApi = defineApi({ key: 1_101, name: 'WriteShard', versions: [c
 
 export const readApi = defineApi({ key: 1_102, name: 'ReadShard', versions: [call] })
 
-export const exportApi = defineApi({
+/** The part of a step's time that does not depend on its size, mostly the wait for the shard's other requests. */
+const Waited = z.object({ waitedMs: z.number().min(0) })
+export type Waited = z.infer<typeof Waited>
+
+const Export = z.object({ ...shard, ...step, maxBytes: z.int().min(1) })
+
+export const exportApi = defineApi<z.infer<typeof Export>, z.infer<typeof Piece> & Partial<Waited>>({
   key: 1_103,
   name: 'ExportShard',
-  versions: [{ request: z.object({ ...shard, ...step, maxBytes: z.int().min(1) }), response: Piece }],
+  versions: [
+    { request: Export, response: Piece },
+    { request: Export, response: Piece.extend(Waited.shape) },
+  ],
 })
 
-export const importApi = defineApi({
+const Import = z.object({ ...shard, ...step, ...Piece.shape })
+
+export const importApi = defineApi<z.infer<typeof Import>, Waited | null>({
   key: 1_104,
   name: 'ImportShard',
-  versions: [{ request: z.object({ ...shard, ...step, ...Piece.shape }), response: z.null() }],
+  versions: [
+    { request: Import, response: z.null() },
+    { request: Import, response: Waited },
+  ],
 })
 
-/** Releases the snapshot of an export that its client has abandoned. */
+/** Releases what the server holds for an export that its client has finished or abandoned. */
 export const endExportApi = defineApi({
   key: 1_105,
   name: 'EndShardExport',

@@ -8,6 +8,7 @@ const pieceTimeoutMs = 1_000
 export class Pace {
   readonly #pace: TransferPace
   readonly #clock: Clock
+  #waitedMs = 0
 
   constructor(clock: Clock, maxBytes: number) {
     this.#clock = clock
@@ -19,8 +20,14 @@ export class Pace {
     move: (maxBytes: number) => Promise<Moved>,
   ): Promise<Moved> {
     const startMs = this.#clock.now()
+    this.#waitedMs = 0
     const moved = await move(this.#pace.maxBytes)
-    this.#pace.received(moved.bytes.length, this.#clock.now() - startMs, true)
+    this.#pace.received(moved.bytes.length, Math.max(0, this.#clock.now() - startMs - this.#waitedMs), true)
     return moved
+  }
+
+  /** The piece has waited for the other requests of a busy shard, and a smaller one would have waited as long. */
+  excuse(waitedMs: number): void {
+    this.#waitedMs += waitedMs
   }
 }

@@ -1,11 +1,11 @@
-import type { Clock } from '@quorate/base'
+import { afterOthers } from '@quorate/base'
 import { Serial } from '@quorate/broker/internal'
 import { ShardError } from '../errors.ts'
 import { comparePositions, isSame, type Position } from '../format/position.ts'
 import type { Piece } from '../format/snapshot-stream.ts'
 import { decodeVersion, type Version } from '../format/version.ts'
 import type { Limits } from '../limits.ts'
-import type { ReplicaEnd, StepRequest, StepResponse, Steps } from '../protocol/replication-apis.ts'
+import type { StepName, StepRequest, StepResponse, Steps } from '../protocol/replication-apis.ts'
 import type { ShardReplica } from '../storage.ts'
 import { IncomingSnapshot, sendSnapshot } from './snapshots.ts'
 import { type StoragePorts, StoredReplica } from './stored-replica.ts'
@@ -15,9 +15,8 @@ import { type Places, Transfers } from './transfers.ts'
 export interface ReplicaPorts extends StoragePorts {
   readonly revision: number
   readonly limits: Limits
-  /** Separate, so that backups cannot keep a replica from being repaired. */
-  readonly places: { readonly copies: Places; readonly backups: Places }
-  readonly clock: Clock
+  /** Separate, so that backups cannot keep a replica from being repaired, and no follower refuses an import for its own backups. */
+  readonly places: Readonly<Record<'backups' | 'copies' | 'followedImports', Places>>
 }
 
 /** The receiver decodes them in one turn of the event loop. */
@@ -60,13 +59,17 @@ export class Replica implements Steps {
     })
   }
 
-  /** Runs one step under the lock, unless `signal` has aborted by then. */
-  end(signal?: AbortSignal): ReplicaEnd {
-    return (name, request) =>
-      this.locked(() => {
-        signal?.throwIfAborted()
-        return (this as Steps)[name](request)
-      })
+  /** Runs one step of a transfer. The caller holds the lock. */
+  step<Name extends StepName>(name: Name, request: StepRequest<Name>): Promise<StepResponse<Name>> {
+    return (this as Steps)[name](request)
+  }
+
+  /** The application has given the data up. It resolves when no call or transfer uses the storage any more. */
+  disown(): Promise<void> {
+    return this.#lock.run(async () => {
+      await this.#endTransfers()
+      this.stored.forget()
+    })
   }
 
   /** A replica in doubt that leads, or that is newer than its leader, has no better source than its own storage. */
@@ -102,13 +105,22 @@ export class Replica implements Steps {
     if (!isSame(previous, this.position)) return this.position
     // With a sync for each group, a replica would catch up hardly faster than its leader writes.
     const run: Version[] = []
+    let changes = 0
     for (const bytes of groups) {
       const group = decodeVersion(bytes, this.stored.head.key)
       const at = run.at(-1)?.position ?? this.position
       const follows = group.previous !== null && isSame(group.previous, at)
       if (!follows || comparePositions(group.position, at) <= 0)
         throw new ShardError('SHARD_STORAGE_MISMATCH', 'a group does not follow the one before it')
-      if (run.length > 0 && run[0]!.revision !== group.revision) await this.stored.apply(run.splice(0))
+      changes += group.changes.length
+      if (
+        run.length > 0 &&
+        (run[0]!.revision !== group.revision || changes > this.stored.groupSize.changes)
+      ) {
+        await this.stored.apply(run.splice(0))
+        changes = group.changes.length
+        await afterOthers()
+      }
       run.push(group)
     }
     if (run.length > 0) await this.stored.apply(run)
@@ -123,12 +135,16 @@ export class Replica implements Steps {
     })
   }
 
-  put(request: StepRequest<'put'>): Promise<Position> {
-    const { copies, backups } = this.#ports.places
-    return this.#incoming.step(request, request.importedIn === null ? copies : backups, async () => {
-      await this.#incoming.end()
-      return new IncomingSnapshot(this.stored, this.#ports, () => this.#outgoing.end())
-    })
+  put(request: StepRequest<'put'>, places?: Places): Promise<Position> {
+    const { copies, followedImports } = this.#ports.places
+    return this.#incoming.step(
+      request,
+      places ?? (request.importedIn === null ? copies : followedImports),
+      async () => {
+        await this.#incoming.end()
+        return new IncomingSnapshot(this.stored, this.#ports, () => this.#outgoing.end())
+      },
+    )
   }
 
   /** Releases this replica's end of a transfer, in the background. */
@@ -143,10 +159,14 @@ export class Replica implements Steps {
     return this.#lock.run(async () => {
       if (this.#isClosed) return
       this.#isClosed = true
-      await this.#outgoing.end()
-      await this.#incoming.end()
+      await this.#endTransfers()
       this.stored.history.clear()
       await this.stored.call('close', () => this.stored.data.close?.())
     })
+  }
+
+  async #endTransfers(): Promise<void> {
+    await this.#outgoing.end()
+    await this.#incoming.end()
   }
 }

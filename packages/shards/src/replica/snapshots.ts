@@ -39,7 +39,7 @@ export async function sendSnapshot(
       const piece = await replica.call('snapshot', () => reader.read(maxBytes))
       return { response: piece, isLast: piece.isLast }
     },
-    end: () => replica.call('snapshot', () => reader.close()).catch(reported),
+    end: () => replica.call('return', () => reader.close()).catch(reported),
   }
 }
 
@@ -103,12 +103,13 @@ export class IncomingSnapshot implements Transfer<StepRequest<'put'>, Position> 
   async #commit(): Promise<void> {
     const { version, installation } = this.#staged!
     const replica = this.#replica
-    const { key, position } = replica.head
-    // One group is the unacknowledged write of a leader that has died.
+    const { key, position, previous } = replica.head
     const groups = groupsPastFork(position, version)
-    if (groups > 1) {
+    // A last group with changes can be the unacknowledged write of a leader that has died. An import is worth a warning even then.
+    const unacknowledged = previous === null ? 0 : sequenceOf(position) - sequenceOf(previous)
+    if (groups > unacknowledged) {
       const code: ShardErrorCode = 'SHARD_WRITES_OVERWRITTEN'
-      const message = `a snapshot overwrites at least ${groups} groups of ${key} that the cluster lacks, after an unclean election or a start on an old disk; acknowledged writes may be lost`
+      const message = `a snapshot overwrites ${previous === null ? 'an import' : `at least ${groups} groups`} of ${key} that the cluster lacks; after an unclean election or a start on an old disk, acknowledged writes may be lost`
       this.#ports.logger.warn({ code, key, groups }, message)
     }
     await this.#endOutgoing()

@@ -1,17 +1,21 @@
-import { errorCode, type Logger } from '@quorate/base'
-import { errorMessage } from '@quorate/broker/internal'
+import { afterOthers, type Clock, errorCode, type Logger } from '@quorate/base'
 import { unpackValue } from '@quorate/store/internal'
 import { ShardError } from '../errors.ts'
 import { emptyPosition, isSame } from '../format/position.ts'
 import { decodeVersion, emptyHead, type Head, headOf, type Version } from '../format/version.ts'
 import type { ShardMetrics } from '../metrics.ts'
 import type { ShardReplica } from '../storage.ts'
+import { GroupSize } from './group-size.ts'
 import { History, type RecentGroups } from './recent-groups.ts'
+import type { StorageCalls, StorageMethod } from './storage-calls.ts'
 
 /** What all replicas of a server share. */
 export interface StoragePorts {
   readonly maxRevision: number
+  readonly maxLagMs: number
+  readonly calls: StorageCalls
   readonly recentGroups: RecentGroups
+  readonly clock: Clock
   readonly metrics: Required<ShardMetrics>
   readonly logger: Logger
   /** Logs an error that may repeat often. */
@@ -24,9 +28,10 @@ export interface StoragePorts {
 export class StoredReplica {
   readonly data: ShardReplica
   readonly history: History
-  /** It only rises. */
+  readonly groupSize: GroupSize
+  /** It only rises, unless the application gives the data up. */
   head: Head
-  /** The storage has thrown and yet changed, so `head` is the last state that is known. A snapshot repairs it. */
+  /** The storage may differ from `head`: it has thrown and yet changed, or its data is lost. A snapshot repairs it. */
   isInDoubt = false
   readonly #ports: StoragePorts
   #keepsVersions = false
@@ -35,6 +40,7 @@ export class StoredReplica {
     this.data = data
     this.head = emptyHead(key)
     this.history = new History(ports.recentGroups)
+    this.groupSize = new GroupSize(ports.maxLagMs)
     this.#ports = ports
   }
 
@@ -44,6 +50,13 @@ export class StoredReplica {
     this.checkRevision(head.stateRevision)
     this.head = headOf(head)
     this.isInDoubt = false
+  }
+
+  /** The application may erase the data. Until a snapshot or `load`, the replica offers nothing, and takes no group. */
+  forget(): void {
+    this.isInDoubt ||= !isSame(this.head.position, emptyPosition)
+    this.head = emptyHead(this.head.key)
+    this.history.clear()
   }
 
   /** @throws SHARD_STORAGE_FAILED, SHARD_STORAGE_MISMATCH */
@@ -65,9 +78,13 @@ export class StoredReplica {
     // A group without changes is no reason to refuse a leader with a newer revision.
     const revision = Math.min(group.revision, this.#ports.maxRevision)
     const changes = Object.freeze(groups.flatMap((each) => each.changes).map(unpackValue))
-    const results = await this.change('apply', group, () =>
-      this.data.apply(changes, group.bytes.slice(), revision),
-    )
+    const { clock } = this.#ports
+    const results = await this.change('apply', group, async () => {
+      const startMs = clock.now()
+      const returned = await this.data.apply(changes, group.bytes.slice(), revision)
+      this.groupSize.record(changes.length, clock.now() - startMs)
+      return returned
+    })
     for (const each of groups) this.history.add(each)
     this.#ports.metrics.add('shard_groups', groups.length)
     return results
@@ -80,6 +97,8 @@ export class StoredReplica {
     action: () => Result,
   ): Promise<Awaited<Result>> {
     const result = await this.call(method, action).catch(async (error: unknown) => {
+      // A storage that has declared its failure cannot say what it has stored, and that declaration may still be a pending promise job.
+      await afterOthers()
       if ((await this.#hasStored(this.head)) !== true) this.#doubt()
       throw error
     })
@@ -99,8 +118,8 @@ export class StoredReplica {
   }
 
   /** @throws SHARD_STORAGE_FAILED, which it also reports */
-  call<Result>(method: string, action: () => Result): Promise<Awaited<Result>> {
-    return callStorage(this.#ports, `${method} of ${this.head.key}`, action)
+  call<Result>(method: StorageMethod, action: () => Result): Promise<Awaited<Result>> {
+    return this.#ports.calls.run(method, this.head.key, action)
   }
 
   /** @throws SHARD_REVISION_UNSUPPORTED, which it also reports */
@@ -124,23 +143,5 @@ export class StoredReplica {
   #doubt(): void {
     this.isInDoubt = true
     this.#ports.onDoubt(this.head.key)
-  }
-}
-
-/** @throws SHARD_STORAGE_FAILED, which it also reports */
-export async function callStorage<Result>(
-  { metrics, report }: Pick<StoragePorts, 'metrics' | 'report'>,
-  what: string,
-  action: () => Result,
-): Promise<Awaited<Result>> {
-  try {
-    return await action()
-  } catch (cause) {
-    const error = new ShardError('SHARD_STORAGE_FAILED', `${what} has thrown: ${errorMessage(cause)}`, {
-      cause,
-    })
-    metrics.add('shard_storage_errors', 1)
-    report(error)
-    throw error
   }
 }

@@ -9,8 +9,14 @@ export interface Transfer<Request, Response> {
 }
 
 /** Counts the open transfers of one kind on a server. Each holds a piece and a chunk in memory. */
-export interface Places {
+export class Places {
   free: number
+  /** Ends each finished transfer that still has its last response, oldest first. */
+  readonly finished = new Set<() => void>()
+
+  constructor(count: number) {
+    this.free = count
+  }
 }
 
 /** What a table of transfers needs from its replica. */
@@ -27,10 +33,13 @@ interface Entry<Request, Response> {
   index: number
   response?: Response
   cancelExpiry?: Cancel | undefined
+  expire?: () => void
 }
 
 /** Nothing else tells that the other side has gone. */
 const maxIdleMs = 60_000
+/** Each retains a piece, in case its response was lost. */
+const maxFinished = 32
 
 /** The transfers of one replica in one direction. The caller holds the replica's lock. */
 export class Transfers<Request extends { readonly stream: string; readonly index: number }, Response> {
@@ -65,10 +74,13 @@ export class Transfers<Request extends { readonly stream: string; readonly index
       const { response, isLast } = await entry.transfer.step(request)
       entry.index = index
       entry.response = response
+      const expire = (entry.expire = (): void => {
+        places.finished.delete(expire)
+        this.#ports.inBackground(() => this.end((id) => id === stream && entry.index === index))
+      })
       if (isLast) await this.#release(entry)
-      entry.cancelExpiry = this.#ports.clock.setTimer(maxIdleMs, () =>
-        this.#ports.inBackground(() => this.end((id) => id === stream && entry.index === index)),
-      )
+      entry.cancelExpiry = this.#ports.clock.setTimer(maxIdleMs, expire)
+      if (isLast && places.finished.add(expire).size > maxFinished) places.finished.values().next().value!()
       return response
     } catch (error) {
       await this.end((id) => id === stream)
@@ -81,6 +93,7 @@ export class Transfers<Request extends { readonly stream: string; readonly index
       if (!isChosen(stream)) continue
       this.#entries.delete(stream)
       entry.cancelExpiry?.()
+      if (entry.expire !== undefined) entry.places.finished.delete(entry.expire)
       await this.#release(entry)
     }
   }

@@ -8,20 +8,28 @@ import type { LocalShards } from './local-shards.ts'
 
 /** The lost replicas in one request to the controller. */
 const lossesInBatch = 1_000
+const deposed = new Error('the server no longer leads the shard')
 
 /** Gives a server the replicas that the metadata assigns to it, and tells the controller which of them have no data. */
 export class Assignments implements DeltaPublisher {
   readonly name = 'replicas of the shards'
   readonly #shards: LocalShards
   readonly #broker: () => Broker
+  readonly #leads: (partition: LocalPartition) => boolean
   readonly #logger: Logger
   #hasStarted = false
   /** See `#yieldIfUnwritten`. */
   readonly #yielded = new Set<string>()
 
-  constructor(shards: LocalShards, broker: () => Broker, logger: Logger) {
+  constructor(
+    shards: LocalShards,
+    broker: () => Broker,
+    leads: (partition: LocalPartition) => boolean,
+    logger: Logger,
+  ) {
     this.#shards = shards
     this.#broker = broker
+    this.#leads = leads
     this.#logger = logger
   }
 
@@ -43,6 +51,8 @@ export class Assignments implements DeltaPublisher {
     await this.#shards.open(assigned, signal)
     for (const partition of assigned) {
       if (partition.role === 'leader') this.#shards.get(partition)?.leadershipChanged()
+      // This change may be older than a new leadership.
+      else if (!this.#leads(partition)) this.#shards.get(partition)?.abandon(deposed)
       this.#yieldIfUnwritten(partition, image)
     }
   }

@@ -6,7 +6,6 @@ import { keyOf, partitionOfKey } from '../format/keys.ts'
 import type { LeaderPorts } from '../leader/leader-ports.ts'
 import { Shard } from '../leader/shard.ts'
 import { Replica } from '../replica/replica.ts'
-import { callStorage } from '../replica/stored-replica.ts'
 import type { ShardStorage } from '../storage.ts'
 import { StorageTasks } from './storage-tasks.ts'
 
@@ -34,6 +33,10 @@ export class LocalShards {
     return [...this.#shards.keys(), ...this.#opening.keys()]
   }
 
+  get all(): Iterable<Shard> {
+    return this.#shards.values()
+  }
+
   get(partition: PartitionName): Shard | undefined {
     return this.#shards.get(keyOf(partition))
   }
@@ -44,7 +47,7 @@ export class LocalShards {
    * @throws SHARD_STORAGE_FAILED, SHARD_STORAGE_MISMATCH, SHARD_REVISION_UNSUPPORTED
    */
   async openStored(hasLabel: boolean): Promise<void> {
-    const keys = await callStorage(this.#ports, 'list', async () => [...new Set(await this.#storage.list())])
+    const keys = await this.#ports.calls.run('list', '', async () => [...new Set(await this.#storage.list())])
     const partitions = keys.flatMap((key) => partitionOfKey(key) ?? [])
     if (partitions.length > 0 && !hasLabel)
       throw new ShardError(
@@ -91,9 +94,10 @@ export class LocalShards {
       const shard = this.#shards.get(key)
       this.#shards.delete(key)
       this.#opening.delete(key)
+      shard?.abandon(new Error('the replica has left this server'))
       const attempt = async (): Promise<void> => {
         await shard?.replica.close()
-        await callStorage(this.#ports, `remove of ${key}`, () => this.#storage.remove(key))
+        await this.#ports.calls.run('remove', key, () => this.#storage.remove(key))
       }
       return this.#tasks.add({ key, name: 'remove', attempt })
     })
@@ -105,18 +109,21 @@ export class LocalShards {
     await Promise.all(Array.from(this.#shards.values(), (shard) => shard.idle()))
   }
 
+  /** It waits for every call of the storage, however long that takes. */
   async close(): Promise<void> {
     this.#opening.clear()
-    await this.#tasks.close()
-    await forEach(this.#shards.values(), atOnce, ({ replica }) => replica.close())
+    const tasks = this.#tasks.close()
+    try {
+      await forEach(this.#shards.values(), atOnce, ({ replica }) => replica.close())
+    } finally {
+      await tasks
+    }
   }
 
   async #load({ topicId, partitionId }: PartitionName): Promise<Shard> {
     const partition = { topicId, partitionId }
     const key = keyOf(partition)
-    const data = await callStorage(this.#ports, `open of ${key}`, () =>
-      this.#storage.open(key, { ...partition }),
-    )
+    const data = await this.#ports.calls.run('open', key, () => this.#storage.open(key, { ...partition }))
     const replica = new Replica(key, data, this.#ports)
     await replica.stored.load().catch(async (error: unknown) => {
       // Its own error has been reported.

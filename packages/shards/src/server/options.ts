@@ -16,6 +16,7 @@ import {
   withMethods,
 } from '@quorate/base'
 import type { ShardServerOptions } from '@quorate/broker'
+import { maxLagCheck } from '@quorate/broker/internal'
 import type { Controller } from '@quorate/controller'
 import { endPointOfAddress } from '@quorate/controller/internal'
 import type { Address, Authentication, Authorization, LoginCredentials, Transport } from '@quorate/transport'
@@ -37,6 +38,12 @@ export interface ServeShardsOptions<
   readonly query: z.ZodType<Query>
   /** The caller closes it, after the server. */
   readonly storage: ShardStorage<Change, unknown, Query>
+  /**
+   * Resolve it with an error when the storage must take no further write, as after a failed write of LevelDB. The server then acknowledges
+   * nothing more, gives each write that has reached `apply` SHARD_OUTCOME_UNKNOWN, closes its listener, and hands over its shards.
+   * `broker.failed` resolves with that error. A rejection has the same effect. @default the storage never fails as a whole
+   */
+  readonly failed?: PromiseLike<unknown>
   /** The revision of the changes and snapshots that this server writes. Raise it once every server's `maxRevision` allows it. @default 1 */
   readonly revision?: number
   /** The newest revision that this server can apply and install. It must also support all earlier ones. @default `revision` */
@@ -81,6 +88,8 @@ const ownChecks = {
   change: schema,
   query: schema,
   storage: withMethods<ShardStorage>('list', 'open', 'remove'),
+  failed: optional(withMethods<PromiseLike<unknown>>('then')),
+  maxLagMs: maxLagCheck,
   revision: withDefault(revisionCheck, 1),
   maxRevision: optional(revisionCheck),
   listen: text(4_096),

@@ -1,15 +1,19 @@
-import { childLogger, closers } from '@quorate/base'
-import { processWarnings, within } from '@quorate/base/internal'
-import { type Broker, openShardServer, type ShardServer } from '@quorate/broker'
+import { childLogger, closers, isInstance } from '@quorate/base'
+import { processWarnings } from '@quorate/base/internal'
+import type { Broker, ShardServer } from '@quorate/broker'
+import { openHostedServer, type PartitionName } from '@quorate/broker/internal'
 import type { Controller } from '@quorate/controller'
 import { endPointOfAddress } from '@quorate/controller/internal'
 import { type Address, serveRpc } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
+import { ShardError } from '../errors.ts'
 import { partitionOfKey } from '../format/keys.ts'
 import type { LeaderPorts } from '../leader/leader-ports.ts'
 import { type Limits, limitsOf } from '../limits.ts'
 import { Connections } from '../protocol/connections.ts'
 import { RecentGroups } from '../replica/recent-groups.ts'
+import { StorageCalls, storageFailed } from '../replica/storage-calls.ts'
+import { Places } from '../replica/transfers.ts'
 import { Assignments } from './assignments.ts'
 import { clientHandlers } from './client-handlers.ts'
 import { type Disk, openDisk } from './disk.ts'
@@ -17,6 +21,7 @@ import { LocalShards } from './local-shards.ts'
 import { parseOptions, type ServeShardsOptions } from './options.ts'
 import { followerHandlers, remoteEnd } from './peers.ts'
 import { withNeeds, warnIfLessSecured } from './security.ts'
+import { Shutdown } from './shutdown.ts'
 import { errorReporter, safeMetrics } from './signals.ts'
 
 /** A running server of replicated shards. */
@@ -26,21 +31,17 @@ export interface ShardService extends AsyncDisposable {
   /** For `ready`, `failed`, `suspend` and the rest of the life cycle. Close the service, and not the broker. */
   readonly broker: Broker
   /**
-   * Refuses new requests and finishes the others, moves the leaderships away, and closes the replicas. With `controlled: false` it
-   * waits only for the storage's running calls. Idempotent.
+   * Refuses new requests, moves the leaderships away, and closes the replicas. Running requests get 2 s to finish, or `maxLagMs` if
+   * no other server can lead any of its shards; a write that takes longer has an unknown outcome. With `controlled: false` it waits for
+   * neither. It always waits for the storage's running calls, and holds the disk's lock until they have ended. Idempotent.
    *
    * @throws SHARD_STORAGE_FAILED if a replica's `close` throws, after everything else is closed
    */
   close(options?: { readonly controlled?: boolean }): Promise<void>
 }
 
-/** The open snapshots of a server. */
-const maxCopies = 256
-const maxBackups = 16
 /** The limit on waiting bytes refuses clients long before it, so that they cannot crowd out the leaders of other servers. */
 const maxInFlightRequests = 1_000_000
-/** A client that does not read its responses must not keep the server from closing. */
-const maxDrainMs = 2_000
 
 /**
  * Starts a server that replicates every partition that the controller assigns to it, as a state machine on `storage`. It registers
@@ -71,6 +72,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
     random,
     revision,
     maxRevision = revision,
+    maxLagMs,
     credentials,
     authentication,
     authorization,
@@ -88,47 +90,84 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
     ...(credentials && { credentials }),
   })
   let server: ShardServer | undefined
-  let closed: Promise<void> | undefined
+  let shutdown: Shutdown | undefined
+  const report = errorReporter(logger, clock)
+  const calls = new StorageCalls({
+    maxLagMs,
+    clock,
+    metrics,
+    report,
+    onHeld(key, method) {
+      const partition = partitionOfKey(key)
+      if (partition !== undefined) shards.get(partition)?.held()
+      if (shutdown?.hasBegun === true)
+        report(new ShardError('SHARD_BUSY', `the server cannot close until ${method} of ${key} has ended`))
+    },
+  })
+  const onFailed = (cause: unknown): void => {
+    calls.failure = isInstance(cause, Error) ? cause : storageFailed(cause)
+    shutdown?.fail(calls.failure)
+  }
+  void options.failed?.then(onFailed, onFailed)
+  const partitionOf = ({ topicId, partitionId }: PartitionName) =>
+    store.image.partitions.get([topicId, partitionId])
+  const leads = (name: PartitionName): boolean => partitionOf(name)?.leader === others.id
   const ports: LeaderPorts = {
     revision,
     maxRevision,
+    maxLagMs,
     limits,
+    calls,
     clock,
     logger,
     metrics,
-    report: errorReporter(logger, clock),
+    report,
     recentGroups: new RecentGroups(limits, (bytes) => metrics.set('shard_recent_bytes', bytes)),
-    places: { copies: { free: maxCopies }, backups: { free: maxBackups } },
+    places: {
+      copies: new Places(limits.copies),
+      backups: new Places(limits.backups),
+      followedImports: new Places(limits.followedImports),
+    },
     waiting: { bytes: 0 },
     server: () => server!,
     remote: (follower) => remoteEnd(follower, store, connections),
-    termOf: ({ topicId, partitionId }) => [
+    termOf: (name) => [
       store.restoredAt ?? 0,
-      store.image.partitions.get([topicId, partitionId])?.leaderEpoch ?? 0,
+      partitionOf(name)?.leaderEpoch ?? 0,
       server!.broker.brokerEpoch ?? 0,
     ],
-    isInSync: ({ topicId, partitionId, brokerId }) =>
-      store.image.partitions.get([topicId, partitionId])?.isr.includes(brokerId) === true,
+    isInSync: (follower) => partitionOf(follower)?.isr.includes(follower.brokerId) === true,
     // It leaves the ISR, and returns through a copy.
     onDoubt(key) {
       void server!.broker.suspend(partitionOfKey(key)!)
       server!.broker.resume(partitionOfKey(key)!)
     },
   }
-  const shards = new LocalShards(options.storage, ports, random, () => server!.broker)
+  const shards: LocalShards = new LocalShards(options.storage, ports, random, () => server!.broker)
   const parts = closers()
   try {
     const disk = parts.add(await diskAt(options.path))
+    parts.add(calls)
     await parts.add(shards).openStored(disk.label !== undefined)
     parts.add(connections)
-    const broker = (): Broker | undefined => (closed === undefined ? server?.broker : undefined)
+    const broker = (): Broker | undefined => (shutdown?.hasBegun === false ? server?.broker : undefined)
     const listener = parts.add(
       await serveRpc({
         transport,
         address: options.listen,
         handlers: [
-          ...clientHandlers({ ...options, store, shards, limits, metrics, broker }),
-          ...followerHandlers(() => server, shards),
+          ...clientHandlers({
+            ...options,
+            store,
+            shards,
+            calls,
+            limits,
+            metrics,
+            logger,
+            broker,
+            labelledClusterId: disk.label?.clusterId,
+          }),
+          ...followerHandlers(() => server, shards, calls),
         ],
         ...(authentication && authorization && { authentication, authorization: withNeeds(authorization) }),
         maxInFlightRequests,
@@ -136,30 +175,31 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
         logger,
       }),
     )
-    const open = (server = await openShardServer({
-      ...others,
-      clock,
-      random,
-      metrics,
-      maxCopiesPerFollower: options.maxCopiesPerFollower,
-      endPoints: [{ name: 'SHARDS', ...endPointOfAddress(options.advertised ?? listener.address) }],
-      label: { read: () => disk.label, write: (label) => disk.writeLabel(label) },
-      publishers: [new Assignments(shards, () => server!.broker, logger), ...(others.publishers ?? [])],
-      copy: (follower, pauseWrites) => shards.get(follower)!.copies.copy(follower, pauseWrites),
-    }))
+    const hosted = await openHostedServer(
+      {
+        ...others,
+        clock,
+        random,
+        metrics,
+        maxLagMs,
+        maxCopiesPerFollower: options.maxCopiesPerFollower,
+        endPoints: [{ name: 'SHARDS', ...endPointOfAddress(options.advertised ?? listener.address) }],
+        label: { read: () => disk.label, write: (label) => disk.writeLabel(label) },
+        publishers: [
+          new Assignments(shards, () => server!.broker, leads, logger),
+          ...(others.publishers ?? []),
+        ],
+        copy: (follower, pauseWrites) => shards.get(follower)!.copies.copy(follower, pauseWrites),
+      },
+      { disown: (partition) => shards.get(partition)?.replica.disown() },
+    )
+    server = hosted.server
+    const canMove = (name: PartitionName): boolean => leads(name) && partitionOf(name)!.isr.length > 1
+    shutdown = new Shutdown({ ...hosted, listener, shards, parts, canMove, maxLagMs, clock, logger })
+    if (calls.failure !== undefined) shutdown.fail(calls.failure)
     warnIfLessSecured(options, logger)
-    const closeInOrder = async (controlled: boolean): Promise<void> => {
-      if (controlled) await shards.idle()
-      await open.close({ controlled })
-      if (controlled) await within(clock, maxDrainMs, listener.drain())
-      await parts.closeAll()
-    }
-    const close: ShardService['close'] = ({ controlled = true } = {}) => {
-      // It also cuts a controlled shutdown short.
-      if (!controlled) void open.close({ controlled })
-      return (closed ??= closeInOrder(controlled))
-    }
-    return { address: listener.address, broker: open.broker, close, [Symbol.asyncDispose]: () => close() }
+    const close: ShardService['close'] = ({ controlled = true } = {}) => shutdown!.close(controlled)
+    return { address: listener.address, broker: server.broker, close, [Symbol.asyncDispose]: () => close() }
   } catch (error) {
     // The storage's errors have been reported.
     await parts.closeAll().catch(() => undefined)

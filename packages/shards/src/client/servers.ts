@@ -1,0 +1,243 @@
+import { type Cancel, type Clock, errorCode, type Logger, type Random } from '@quorate/base'
+import { type Address, type RequestOf, type ResponseOf, RpcError } from '@quorate/transport'
+import { ShardError, type ShardErrorCode } from '../errors.ts'
+import { locateApi, Membership, type Server } from '../protocol/client-apis.ts'
+import type { Connections } from '../protocol/connections.ts'
+
+export type Question = Omit<RequestOf<typeof locateApi>, 'clusterId'>
+export type Located = ResponseOf<typeof locateApi>
+
+export interface ServersOptions {
+  readonly given: readonly Address[]
+  /** With it, the client never moves to another cluster. */
+  readonly clusterId: string | undefined
+  readonly connections: Connections
+  /** Its timer must not keep the process alive. */
+  readonly clock: Clock
+  readonly random: Random
+  readonly logger: Logger
+}
+
+/** What has come from one address. */
+interface Reply {
+  readonly address: Address
+  readonly found?: Located
+  readonly error?: unknown
+  /** Absent without a response, and from a server of 0.12. */
+  readonly membership: Membership | undefined
+}
+
+const maxLeaders = 1_024
+/** The servers that one attempt asks in turn. */
+const maxAsked = 3
+/** A silent server costs this long before the next one is asked. */
+const locateTimeoutMs = 2_000
+/** A client that has moved looks this often for its first cluster. */
+const returnIntervalMs = 5_000
+
+/**
+ * The servers of a client's cluster. Any of them knows all leaders.
+ *
+ * An address can pass to a server of another cluster, which the client then skips. A cluster can also be rebuilt at the same addresses,
+ * so the client moves once no known server of its cluster responds, and every given address that responds names one other cluster.
+ */
+export class Servers {
+  /** Called when the client has moved or returned. */
+  onChange: () => void = () => undefined
+  readonly #options: ServersOptions
+  /** The leaders that servers have named, by id. They stand in for given ones that have been replaced. */
+  readonly #leaders = new Map<number, Address>()
+  /** The last resort, because a client may not be able to reach a server that leads none of its shards. */
+  #others: readonly Server[] = []
+  /** Chooses the server to ask. */
+  #turn: number
+  #clusterId: string | undefined
+  #firstClusterId: string | undefined
+  #cancelReturn: Cancel | undefined
+  #hasWarnedOfRelease = false
+  #isClosed = false
+
+  constructor(options: ServersOptions) {
+    this.#options = options
+    this.#turn = Math.floor(options.random() * options.given.length)
+    this.#clusterId = this.#firstClusterId = options.clusterId
+  }
+
+  /** Whether a response would name further servers. */
+  get areNamed(): boolean {
+    return this.#others.length > 0
+  }
+
+  /** The last server that was asked may lag, so the next question goes to another. */
+  rotate(): void {
+    this.#turn += 1
+  }
+
+  /** Asks servers in turn until one responds, and not the one at `avoided` if there is another. */
+  async locate(question: Question, avoided?: Address): Promise<Located> {
+    const all = this.#usual
+    const servers = all.length > 1 ? all.filter((address) => address !== avoided) : all
+    const clusterId = this.#clusterId
+    const replies: Reply[] = []
+    for (let turn = this.#turn; replies.length < Math.min(servers.length, maxAsked); turn++) {
+      const reply = await this.ask(servers[turn % servers.length]!, question)
+      if (this.#isAnswer(reply)) {
+        if (reply.found?.leader === null) this.#turn = turn + 1
+        return answerOf(reply)
+      }
+      this.#turn = turn + 1
+      replies.push(reply)
+    }
+    const { error } = replies.at(-1)!
+    const mayMove =
+      avoided === undefined && this.#options.clusterId === undefined && this.#foreignIds(replies).size > 0
+    const usual = new Set(this.#usual)
+    const rest = new Set([...this.#others.map(({ address }) => address), ...(mayMove ? usual : [])])
+    for (const address of mayMove ? replies.map((reply) => reply.address) : usual) rest.delete(address)
+    const answer = await this.#askAll(rest, question, replies)
+    if (answer !== undefined) return answerOf(answer)
+    if (mayMove && this.#clusterId === clusterId) this.#moveIfReplaced(replies, question)
+    throw error
+  }
+
+  /** Asks one server, and learns from its response. It never rejects. */
+  async ask(address: Address, question: Question): Promise<Reply> {
+    const reply = await this.#request(address, question, this.#clusterId)
+    const { membership, found } = reply
+    this.#firstClusterId ??= membership?.clusterId
+    this.#clusterId ??= membership?.clusterId
+    if (this.#isForeign(reply)) {
+      for (const [id, known] of this.#leaders) if (known === address) this.#leaders.delete(id)
+      this.#returnIfFirst(reply)
+      const message = `the server at ${address} belongs to another cluster, ${membership!.clusterId}`
+      return { address, membership, error: new ShardError('SHARD_UNAVAILABLE', message) }
+    }
+    if (found !== undefined && membership === undefined) this.#warnOfRelease(address)
+    if (found?.leader) this.#remember(found.leader)
+    if (membership !== undefined && membership.servers.length > 0) this.#others = membership.servers
+    for (const server of membership?.servers ?? []) if (this.#leaders.has(server.id)) this.#remember(server)
+    return reply
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#cancelReturn?.()
+  }
+
+  get #usual(): Address[] {
+    return [...new Set([...this.#options.given, ...this.#leaders.values()])]
+  }
+
+  async #request(address: Address, question: Question, clusterId: string | undefined): Promise<Reply> {
+    try {
+      const request = { ...question, ...(clusterId !== undefined && { clusterId }) }
+      const found = await this.#options.connections
+        .to(address)
+        .request(locateApi, request, { timeoutMs: locateTimeoutMs })
+      return { address, found, membership: Membership.safeParse(found).data }
+    } catch (error) {
+      const membership = error instanceof RpcError ? Membership.safeParse(error.details).data : undefined
+      return { address, error, membership }
+    }
+  }
+
+  /** Resolves with the first answer, or when all have failed. It adds the failures to `replies`. */
+  #askAll(addresses: Iterable<Address>, question: Question, replies: Reply[]): Promise<Reply | undefined> {
+    const others = this.#others
+    const first = Promise.withResolvers<Reply>()
+    const all = Array.from(addresses, async (address) => {
+      const reply = await this.ask(address, question)
+      if (!this.#isAnswer(reply)) return void replies.push(reply)
+      const server = others.find((other) => other.address === address)
+      if (server !== undefined) this.#remember(server)
+      this.#turn = Math.max(0, this.#usual.indexOf(address))
+      first.resolve(reply)
+    })
+    return Promise.race([first.promise, Promise.all(all).then(() => undefined)])
+  }
+
+  #remember({ id, address }: Server): void {
+    if (this.#leaders.has(id) || this.#leaders.size < maxLeaders) this.#leaders.set(id, address)
+  }
+
+  #isAnswer({ found, error }: Reply): boolean {
+    return found !== undefined || errorCode(error) === 'SHARD_NOT_FOUND'
+  }
+
+  #isForeign({ membership }: Reply): boolean {
+    return membership !== undefined && membership.clusterId !== this.#clusterId
+  }
+
+  /** The other clusters that given addresses have named. */
+  #foreignIds(replies: readonly Reply[]): Set<string> {
+    const foreign = replies.filter((reply) => this.#isForeign(reply) && this.#isGiven(reply))
+    return new Set(foreign.map(({ membership }) => membership!.clusterId))
+  }
+
+  #isGiven({ address }: Reply): boolean {
+    return this.#options.given.includes(address)
+  }
+
+  /** @param replies - from every known address */
+  #moveIfReplaced(replies: readonly Reply[], question: Question): void {
+    // A refusal that names no cluster may be from this one. At a learned address, that of a login rather shows a stranger.
+    const mayBeOwn = (reply: Reply): boolean => {
+      const code = errorCode(reply.error)
+      if (this.#isForeign(reply) || !(reply.error instanceof RpcError) || code === 'RPC_TIMEOUT') return false
+      return code === 'SHARD_UNAVAILABLE' || this.#isGiven(reply)
+    }
+    const [other, ...more] = this.#foreignIds(replies)
+    if (other === undefined || more.length > 0 || replies.some(mayBeOwn)) return
+    this.#change(
+      other,
+      `no server of the cluster ${this.#clusterId} responds, and its addresses belong to ${other} now, so the client moves there; the option clusterId forbids that`,
+    )
+    this.#lookForFirst(question)
+  }
+
+  /** Its routes would otherwise keep a client in the other cluster for as long as the leaders there live. */
+  #lookForFirst(question: Question): void {
+    const { clock, given } = this.#options
+    this.#cancelReturn?.()
+    if (this.#isClosed || this.#clusterId === this.#firstClusterId) return
+    this.#cancelReturn = clock.setTimer(returnIntervalMs, () => {
+      const look = async (address: Address): Promise<void> =>
+        this.#returnIfFirst(
+          await this.#request(address, { ...question, isFresh: false }, this.#firstClusterId),
+        )
+      void Promise.all(given.map(look)).then(() => this.#lookForFirst(question))
+    })
+  }
+
+  #returnIfFirst(reply: Reply): void {
+    const first = this.#firstClusterId
+    if (!this.#isForeign(reply) || !this.#isGiven(reply) || reply.membership!.clusterId !== first) return
+    this.#change(
+      first,
+      `the cluster ${first} responds again, so the client returns to it; what it has written meanwhile is in ${this.#clusterId}`,
+    )
+    this.#others = reply.membership!.servers
+  }
+
+  #change(clusterId: string, message: string): void {
+    const code: ShardErrorCode = 'SHARD_CLUSTER_CHANGED'
+    this.#options.logger.warn({ code, from: this.#clusterId, to: clusterId }, message)
+    this.#clusterId = clusterId
+    this.#leaders.clear()
+    this.#others = []
+    this.onChange()
+  }
+
+  #warnOfRelease(address: Address): void {
+    if (this.#options.clusterId === undefined || this.#hasWarnedOfRelease) return
+    this.#hasWarnedOfRelease = true
+    const code: ShardErrorCode = 'SHARD_CLUSTER_UNKNOWN'
+    const message = `the server at ${address} is of release 0.12 and names no cluster, so the client uses it without checking clusterId`
+    this.#options.logger.warn({ code, address }, message)
+  }
+}
+
+function answerOf({ found, error }: Reply): Located {
+  if (found === undefined) throw error
+  return found
+}

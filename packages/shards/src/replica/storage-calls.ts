@@ -1,0 +1,165 @@
+import type { Cancel, Clock } from '@quorate/base'
+import { errorMessage } from '@quorate/broker/internal'
+import { ShardError } from '../errors.ts'
+import type { ShardMetrics } from '../metrics.ts'
+
+/** `snapshot` and `install` include their chunks, and `return` ends a snapshot's iterator. */
+export type StorageMethod =
+  | 'abort'
+  | 'apply'
+  | 'close'
+  | 'commit'
+  | 'install'
+  | 'list'
+  | 'open'
+  | 'query'
+  | 'remove'
+  | 'return'
+  | 'snapshot'
+  | 'version'
+
+interface CallPorts {
+  readonly maxLagMs: number
+  readonly clock: Clock
+  readonly metrics: Required<ShardMetrics>
+  readonly report: (error: ShardError) => void
+  /** Called each time that a call has run for another `maxLagMs`. */
+  readonly onHeld: (key: string, method: StorageMethod) => void
+}
+
+interface Running {
+  readonly key: string
+  readonly method: StorageMethod
+  dueMs: number
+}
+
+/** The errors of one method of one replica, without a success between them. */
+interface Streak {
+  readonly sinceMs: number
+  readonly lastMs: number
+}
+
+/** A streak ends after this time without an error, because the replica may be idle or gone. */
+export const streakGapMs = 60_000
+/** They release resources, so they run also after a failure. */
+const cleanups: ReadonlySet<StorageMethod> = new Set(['abort', 'close', 'return'])
+
+/** Runs every call of a server's storage, and counts the replicas that hang or keep failing. It only reports them, and gives none up. */
+export class StorageCalls {
+  /** The application has declared that its storage has failed. */
+  failure: Error | undefined
+  readonly #ports: CallPorts
+  /** The earliest due first. They share one timer, which costs a request less than one of its own. */
+  readonly #running = new Set<Running>()
+  readonly #held = new Set<string>()
+  readonly #streaks = new Map<string, Map<StorageMethod, Streak>>()
+  readonly #failing = new Set<string>()
+  #cancelWatch: Cancel | undefined
+  #cancelExpiry: Cancel | undefined
+
+  constructor(ports: CallPorts) {
+    this.#ports = ports
+  }
+
+  /** Whether a call of this replica has run for `maxLagMs`, and still does. */
+  isHeld(key: string): boolean {
+    return this.#held.has(key)
+  }
+
+  /** @throws SHARD_STORAGE_FAILED, which it also reports if the storage has thrown */
+  async run<Result>(method: StorageMethod, key: string, action: () => Result): Promise<Awaited<Result>> {
+    const { clock, maxLagMs, metrics, report } = this.#ports
+    if (this.failure !== undefined && !cleanups.has(method)) throw storageFailed(this.failure)
+    const running: Running = { key, method, dueMs: clock.now() + maxLagMs }
+    this.#running.add(running)
+    this.#cancelWatch ??= clock.setTimer(maxLagMs, () => this.#watch())
+    try {
+      const result = await action()
+      this.#succeeded(method, key)
+      return result
+    } catch (cause) {
+      const message = `${method}${key && ` of ${key}`} has thrown: ${errorMessage(cause)}`
+      const error = new ShardError('SHARD_STORAGE_FAILED', message, { cause })
+      metrics.add('shard_storage_errors', 1)
+      report(error)
+      this.#failed(method, key)
+      throw error
+    } finally {
+      this.#running.delete(running)
+      if (this.#held.delete(key)) metrics.set('shard_held_replicas', this.#held.size)
+    }
+  }
+
+  /** Call it after the last call has ended. */
+  async close(): Promise<void> {
+    this.#cancelWatch?.()
+    this.#cancelExpiry?.()
+    this.#streaks.clear()
+    for (const key of this.#failing) this.#review(key)
+  }
+
+  #watch(): void {
+    const { clock, maxLagMs, metrics, onHeld } = this.#ports
+    const nowMs = clock.now()
+    for (const running of this.#running) {
+      if (running.dueMs > nowMs) break
+      running.dueMs = nowMs + maxLagMs
+      this.#running.delete(running)
+      this.#running.add(running)
+      if (!this.#held.has(running.key)) metrics.set('shard_held_replicas', this.#held.add(running.key).size)
+      onHeld(running.key, running.method)
+    }
+    const [next] = this.#running
+    this.#cancelWatch = next && clock.setTimer(next.dueMs - nowMs, () => this.#watch())
+  }
+
+  #succeeded(method: StorageMethod, key: string): void {
+    const streaks = this.#streaks.get(key)
+    // A full or damaged disk passes the first steps of each transfer.
+    if (streaks === undefined || method === 'install' || method === 'snapshot') return
+    if (method === 'commit' || method === 'remove') streaks.clear()
+    streaks.delete(method)
+    this.#review(key)
+  }
+
+  #failed(method: StorageMethod, key: string): void {
+    const { clock } = this.#ports
+    const nowMs = clock.now()
+    const streaks = this.#streaks.get(key) ?? new Map<StorageMethod, Streak>()
+    streaks.set(method, { sinceMs: streaks.get(method)?.sinceMs ?? nowMs, lastMs: nowMs })
+    this.#streaks.set(key, streaks)
+    this.#review(key)
+    this.#cancelExpiry ??= clock.setTimer(streakGapMs, () => this.#expire())
+  }
+
+  #expire(): void {
+    const { clock } = this.#ports
+    const nowMs = clock.now()
+    let nextMs = Infinity
+    for (const [key, streaks] of this.#streaks) {
+      for (const [method, { lastMs }] of streaks) {
+        if (lastMs + streakGapMs <= nowMs) streaks.delete(method)
+        else nextMs = Math.min(nextMs, lastMs + streakGapMs)
+      }
+      this.#review(key)
+    }
+    // The floor keeps thousands of streaks from causing a scan each.
+    const delayMs = Math.max(1_000, nextMs - nowMs)
+    this.#cancelExpiry = nextMs === Infinity ? undefined : clock.setTimer(delayMs, () => this.#expire())
+  }
+
+  #review(key: string): void {
+    const { maxLagMs, metrics } = this.#ports
+    const streaks = [...(this.#streaks.get(key)?.values() ?? [])]
+    if (streaks.length === 0) this.#streaks.delete(key)
+    const isFailing = streaks.some(({ sinceMs, lastMs }) => lastMs - sinceMs >= maxLagMs)
+    if (isFailing === this.#failing.has(key)) return
+    if (isFailing) this.#failing.add(key)
+    else this.#failing.delete(key)
+    metrics.set('shard_failing_replicas', this.#failing.size)
+  }
+}
+
+export function storageFailed(cause: unknown): ShardError {
+  return new ShardError('SHARD_STORAGE_FAILED', `the storage has failed: ${errorMessage(cause)}`, { cause })
+}

@@ -1,0 +1,87 @@
+import type { Clock, Logger } from '@quorate/base'
+import { within } from '@quorate/base/internal'
+import type { Broker, ControllerChannel } from '@quorate/broker'
+import type { ControllerImage } from '@quorate/controller'
+import { addressOfEndPoint } from '@quorate/controller/internal'
+import { handle, type HandledApi, type RequestOf, type ResponseOf, type RpcContext } from '@quorate/transport'
+import { refusalOf, ShardError } from '../errors.ts'
+import { unavailable } from '../leader/leader-ports.ts'
+import { locateApi, maxNamedServers, type Membership, type Server } from '../protocol/client-apis.ts'
+
+/** What a server needs to name leaders. */
+export interface LocatePorts {
+  readonly store: Pick<ControllerChannel, 'barrier' | 'image'>
+  /** The cluster that the disk belongs to. The store knows it only once it has reached a controller. */
+  readonly labelledClusterId: string | undefined
+  /** Undefined while the server starts or closes. */
+  readonly broker: () => Broker | undefined
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+type Located = ResponseOf<typeof locateApi>
+
+/** Without a controller no topic changes either, so the image then has to do. */
+const maxBarrierMs = 1_000
+
+/** Every response and refusal of version 1 names the cluster, so that a client can tell a server in trouble from a foreign one. */
+export function locateHandler(ports: LocatePorts): HandledApi {
+  return handle(locateApi, async (request, context) => {
+    const membership = (): Partial<Membership> => (context.version === 0 ? {} : membershipOf(ports))
+    try {
+      return { ...(await locate(request, context, ports)), ...membership() }
+    } catch (error) {
+      throw error instanceof ShardError ? refusalOf(error, membership()) : error
+    }
+  })
+}
+
+async function locate(
+  { topicName, partitionId, clusterId, isFresh }: RequestOf<typeof locateApi>,
+  context: RpcContext,
+  { store, broker, clock, logger }: LocatePorts,
+): Promise<Located> {
+  const find = (): Located | undefined => {
+    const { topics, partitions, brokers } = store.image
+    const [topic] = topics.where({ name: topicName })
+    const partition = topic && partitions.get([topic.topicId, partitionId])
+    if (partition === undefined) return undefined
+    const { topicId, leader: id } = partition
+    const endPoint = brokers.get(id)?.endPoints[0]
+    const leader = endPoint === undefined ? null : { id, address: addressOfEndPoint(endPoint) }
+    return { topicId, count: partitions.rows.count(topicId), leader }
+  }
+  // The image of a server that is cut off would send clients to a deposed leader.
+  if (broker()?.serving !== true) throw new ShardError('SHARD_UNAVAILABLE', 'the server is not serving')
+  const own = store.image.clusterId
+  if (clusterId !== undefined && clusterId !== own)
+    throw new ShardError(
+      'SHARD_UNAVAILABLE',
+      `the server belongs to the cluster ${own}, and not to ${clusterId}`,
+    )
+  const barrier = (): Promise<unknown> => store.barrier({ signal: context.signal })
+  // The client may have just created the topic.
+  if (find() === undefined) await barrier().catch((error: unknown) => Promise.reject(unavailable(error)))
+  else if (isFresh === true) {
+    const onError = (err: unknown): void => logger.debug({ err }, 'a topic is counted without a barrier')
+    await within(clock, maxBarrierMs, barrier().catch(onError))
+  }
+  const found = find()
+  if (found !== undefined) return found
+  throw new ShardError('SHARD_NOT_FOUND', `there is no topic ${topicName} with a partition ${partitionId}`)
+}
+
+function membershipOf({ store: { image }, labelledClusterId }: LocatePorts): Partial<Membership> {
+  const clusterId = labelledClusterId ?? image.clusterId
+  if (!clusterId) return {}
+  return { clusterId, servers: clusterId === image.clusterId ? someServers(image) : [] }
+}
+
+function someServers({ brokers }: ControllerImage): Server[] {
+  const servers: Server[] = []
+  for (const { brokerId, fenced, endPoints } of brokers) {
+    if (fenced || endPoints[0]?.name !== 'SHARDS') continue
+    if (servers.push({ id: brokerId, address: addressOfEndPoint(endPoints[0]) }) === maxNamedServers) break
+  }
+  return servers
+}

@@ -1,0 +1,83 @@
+import type { Clock, Closers, Logger } from '@quorate/base'
+import { within } from '@quorate/base/internal'
+import type { HostedServer, PartitionName } from '@quorate/broker/internal'
+import type { RpcServer } from '@quorate/transport'
+import { storageFailed } from '../replica/storage-calls.ts'
+import type { LocalShards } from './local-shards.ts'
+
+interface ShutdownPorts extends HostedServer {
+  readonly listener: RpcServer
+  readonly shards: LocalShards
+  /** Closes the listener, then the replicas, and then the disk's lock. */
+  readonly parts: Closers
+  /** Whether this server leads the shard, and another could. */
+  readonly canMove: (partition: PartitionName) => boolean
+  readonly maxLagMs: number
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+/** All shards refuse requests meanwhile, so neither a slow one nor a client that does not read its responses may take longer. */
+const maxDrainMs = 2_000
+
+/** Stops a server, on request or after a failure of its storage. Only the last step, which closes the replicas, can wait without a limit. */
+export class Shutdown {
+  /** The server refuses new requests from then on. */
+  hasBegun = false
+  readonly #ports: ShutdownPorts
+  #closed: Promise<void> | undefined
+  #failing: Promise<void> | undefined
+
+  constructor(ports: ShutdownPorts) {
+    this.#ports = ports
+  }
+
+  close(controlled: boolean): Promise<void> {
+    this.hasBegun = true
+    // It also cuts a controlled shutdown short.
+    if (!controlled) void this.#ports.server.close({ controlled })
+    return (this.#closed ??= this.#closeInOrder(controlled))
+  }
+
+  /** The replicas and the lock stay until `close`. */
+  fail(failure: Error): void {
+    this.hasBegun = true
+    this.#ports.blame(failure)
+    this.#abandonAll(storageFailed(failure))
+    this.#failing = this.#handOver().catch((err: unknown) =>
+      this.#ports.logger.error({ err }, 'cannot close the listener'),
+    )
+  }
+
+  async #closeInOrder(controlled: boolean): Promise<void> {
+    const { server, listener, shards, parts, canMove, maxLagMs, clock } = this.#ports
+    const closing = new Error('the server is closing')
+    if (controlled && this.#failing === undefined) {
+      const moving = [...shards.all].filter(({ partition }) => canMove(partition))
+      // The next leader serves them sooner, and a backlog would still be running at the limit.
+      for (const shard of moving) shard.refuseWaiting(closing)
+      await within(clock, moving.length > 0 ? maxDrainMs : maxLagMs, shards.idle())
+    }
+    await this.#failing
+    await server.close({ controlled })
+    this.#abandonAll(closing)
+    if (controlled) await within(clock, maxDrainMs, listener.drain())
+    await parts.closeAll()
+  }
+
+  async #handOver(): Promise<void> {
+    const { server, listener, clock } = this.#ports
+    try {
+      await within(clock, maxDrainMs, listener.drain())
+      await listener.close()
+    } finally {
+      // Without it, the shards would wait for this server's session to expire.
+      await within(clock, maxDrainMs, server.close())
+      await server.close({ controlled: false })
+    }
+  }
+
+  #abandonAll(cause: Error): void {
+    for (const shard of this.#ports.shards.all) shard.abandon(cause)
+  }
+}
