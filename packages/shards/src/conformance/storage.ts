@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { sleep, systemClock } from '@quorate/base'
-import { keyOf } from '../format/keys.ts'
 import type { ShardStorage } from '../storage.ts'
-import { digestOf, Subject, versionOf } from './subject.ts'
+import { concurrency, rollback } from './concurrency.ts'
+import { growth } from './growth.ts'
+import { digestOf, filled, one, other, type Scenarios, Subject, versionOf } from './subject.ts'
 
 /** Options of {@link storageConformance}. */
 export interface StorageConformanceOptions<Change = unknown, Query = unknown> {
@@ -10,31 +11,27 @@ export interface StorageConformanceOptions<Change = unknown, Query = unknown> {
   readonly test: (name: string, run: () => Promise<void>) => unknown
   /** Returns an empty storage, once for each test. */
   readonly create: () => ShardStorage<Change, unknown, Query> | Promise<ShardStorage<Change, unknown, Query>>
-  /** Samples of every kind of change, as the schema outputs them; at least two. The suite applies them in this order. */
+  /**
+   * Samples of every kind of change, as the schema outputs them; at least two. The suite applies them in this order, and then repeats them.
+   * A snapshot that reads live data shows only if they fill several chunks, and the last ones change what a later chunk holds.
+   */
   readonly changes: readonly Change[]
   /** Queries whose results show everything that those changes do. */
   readonly queries: readonly Query[]
+  /**
+   * A change for which `apply` throws when it follows the samples, as when it breaks a constraint.
+   *
+   * @default the suite does not check that an error leaves the replica unchanged
+   */
+  readonly failing?: Change
   /** The revision of the changes. @default 1 */
   readonly revision?: number
 }
 
-/** The first is a prefix of the second. */
-const [one, other] = [1, 10].map((partitionId) =>
-  keyOf({ topicId: '-AbC_0123456789abcdefg', partitionId }),
-) as [string, string]
+/** Keeps a long list of samples from taking one installation each. */
+const maxCuts = 16
 
-/** A replica with every change, and its snapshot. */
-async function filled(subject: Subject, key: string) {
-  const replica = await subject.open(key)
-  await subject.apply(replica, subject.changes, versionOf(1))
-  return {
-    replica,
-    state: await subject.state(replica),
-    chunks: await (await subject.snapshot(replica)).rest(),
-  }
-}
-
-const scenarios: Readonly<Record<string, (subject: Subject) => Promise<void>>> = {
+const scenarios: Scenarios = {
   async 'the queries show the changes'(subject) {
     const empty = await subject.state(await subject.open(one))
     assert.notDeepEqual((await filled(subject, one)).state.answers, empty.answers)
@@ -121,6 +118,30 @@ const scenarios: Readonly<Record<string, (subject: Subject) => Promise<void>>> =
     assert.deepEqual(await again(sink), await again(source.replica))
     assert.deepEqual(await subject.state(await subject.open(other)), await subject.state(source.replica))
   },
+  async 'an installation replaces all state, including counters that only later changes show'(subject) {
+    const { changes } = subject
+    const source = await subject.open(one)
+    const sink = await subject.open(other)
+    const results = await subject.apply(sink, changes, versionOf(1))
+    const state = await subject.state(sink)
+    const step = Math.ceil(changes.length / maxCuts)
+    // The sink is ahead of each snapshot, so a counter that it keeps is too high. One that it derives from the rows is too low after a deletion.
+    for (let cut = 0; cut < changes.length; cut += step) {
+      await subject.install(sink, versionOf(2), await (await subject.snapshot(source)).rest())
+      assert.deepEqual(await subject.apply(sink, changes.slice(cut), versionOf(1)), results.slice(cut))
+      assert.deepEqual(await subject.state(sink), state)
+      await subject.apply(source, changes.slice(cut, cut + step), versionOf(cut))
+    }
+  },
+  async 'an abort keeps the data of the replica'(subject) {
+    const emptyChunks = await (await subject.snapshot(await subject.open(other))).rest()
+    const { replica, state, chunks } = await filled(subject, one)
+    for (const written of [[], emptyChunks, chunks]) {
+      await (await subject.stage(replica, versionOf(2), written)).abort()
+      assert.deepEqual(await subject.state(replica), state)
+    }
+    assert.deepEqual(await subject.state(await subject.open(one)), state)
+  },
   async 'an installation changes nothing before its commit, and leaves nothing after an abort'(subject) {
     const { chunks } = await filled(subject, one)
     const sink = await subject.open(other)
@@ -140,15 +161,17 @@ const scenarios: Readonly<Record<string, (subject: Subject) => Promise<void>>> =
 }
 
 /**
- * Registers the tests of a storage. They cannot show that it is durable, or atomic in a crash.
+ * Registers the tests of a storage. They never restart it, so they cannot show that it is durable or atomic in a crash, that `list`
+ * reads the disk, or that it discards an installation that a crash has interrupted.
  *
  * @throws TypeError without two changes and a query
  */
 export function storageConformance<Change, Query>(options: StorageConformanceOptions<Change, Query>): void {
-  const { test, create, changes, queries, revision = 1 } = options
+  const { test, create, changes, queries, failing, revision = 1 } = options
   if (changes.length < 2 || queries.length === 0)
     throw new TypeError('storageConformance: give at least two changes and one query')
-  for (const [name, scenario] of Object.entries(scenarios))
+  const all = { ...scenarios, ...concurrency, ...growth, ...(failing !== undefined && rollback(failing)) }
+  for (const [name, scenario] of Object.entries(all))
     test(name, async () => {
       const subject = new Subject(await create(), changes, queries, revision)
       try {

@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict'
 import { crc32 } from 'node:zlib'
 import { packValue, unpackValue } from '@quorate/store/internal'
-import { partitionOfKey } from '../format/keys.ts'
-import type { ShardReplica, ShardSnapshot, ShardStorage } from '../storage.ts'
+import { keyOf, partitionOfKey } from '../format/keys.ts'
+import type { ShardInstallation, ShardReplica, ShardSnapshot, ShardStorage } from '../storage.ts'
+
+/** Tests by their names. */
+export type Scenarios = Readonly<Record<string, (subject: Subject) => Promise<void>>>
+
+/** The keys of two replicas. The first is a prefix of the second. */
+export const [one, other] = [1, 10].map((partitionId) =>
+  keyOf({ topicId: '-AbC_0123456789abcdefg', partitionId }),
+) as [string, string]
 
 /** What a value is after it has been sent, as the server passes and returns it. */
 const sent = (value: unknown): unknown => unpackValue(packValue(value))
@@ -83,8 +91,36 @@ export class Subject {
 
   async stage(replica: ShardReplica, version: Uint8Array, chunks: readonly Uint8Array[]) {
     const installation = await replica.install(version.slice(), this.#revision)
-    for (const chunk of chunks) await installation.write(chunk.slice())
+    await abortingOnError(installation, async () => {
+      for (const chunk of chunks) await installation.write(chunk.slice())
+    })
     return installation
+  }
+
+  async install(replica: ShardReplica, version: Uint8Array, chunks: readonly Uint8Array[]): Promise<void> {
+    const installation = await this.stage(replica, version, chunks)
+    await abortingOnError(installation, () => installation.commit())
+  }
+}
+
+/** A replica with every change, and its snapshot. */
+export async function filled(subject: Subject, key: string) {
+  const replica = await subject.open(key)
+  await subject.apply(replica, subject.changes, versionOf(1))
+  return {
+    replica,
+    state: await subject.state(replica),
+    chunks: await (await subject.snapshot(replica)).rest(),
+  }
+}
+
+/** Like the server, the suite ends an installation before it closes the replica. */
+async function abortingOnError(installation: ShardInstallation, step: () => unknown): Promise<void> {
+  try {
+    await step()
+  } catch (error) {
+    await installation.abort()
+    throw error
   }
 }
 
