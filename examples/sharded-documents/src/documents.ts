@@ -11,7 +11,8 @@ export const query = z.object({ id: z.string() })
 export type Query = z.infer<typeof query>
 export type Answer = string | undefined
 
-const durably = { sync: true }
+type Batch = ReturnType<Level['batch']>
+
 const below = (prefix: string): { gte: string; lt: string } => ({ gte: `${prefix}/`, lt: `${prefix}0` })
 
 /**
@@ -22,6 +23,12 @@ const below = (prefix: string): { gte: string; lt: string } => ({ gte: `${prefix
  */
 export class Documents implements ShardStorage<Change, void, Query, Answer>, AsyncDisposable {
   readonly #database: Level
+  readonly #failed = Promise.withResolvers<Error>()
+  #failure: Error | undefined
+  /** Resolves when the writes that have begun so far have ended. */
+  #writes: Promise<void> = Promise.resolve()
+  /** Resolves with the error of the first failed write. The storage then refuses every write until it is opened again. */
+  readonly failed: Promise<Error> = this.#failed.promise
 
   private constructor(database: Level) {
     this.#database = database
@@ -44,41 +51,42 @@ export class Documents implements ShardStorage<Change, void, Query, Answer>, Asy
     const database = this.#database
     const stored = await database.get(`replica/${key}`)
     let generation = stored ?? crypto.randomUUID()
-    if (stored === undefined) await database.put(`replica/${key}`, generation, durably)
+    if (stored === undefined) await this.#write((batch) => batch.put(`replica/${key}`, generation))
     const binary = { valueEncoding: 'view' }
-    const version = (): Promise<Uint8Array | undefined> =>
-      database.get<string, Uint8Array>(`version/${key}`, binary)
+    const version = async (): Promise<Uint8Array | undefined> => {
+      // A failed write can reappear at the next opening, so the version is unknown until then.
+      this.#throwIfFailed()
+      return database.get<string, Uint8Array>(`version/${key}`, binary)
+    }
     return {
       version,
       query: ({ id }) => database.get(`${generation}/${id}`),
-      apply(changes, next) {
-        const batch = database.batch().put<string, Uint8Array>(`version/${key}`, next, binary)
-        for (const { id, text } of changes) {
-          if (text === null) batch.del(`${generation}/${id}`)
-          else batch.put(`${generation}/${id}`, text)
-        }
-        return batch.write(durably)
-      },
+      apply: (changes, next) =>
+        this.#write((batch) => {
+          batch.put<string, Uint8Array>(`version/${key}`, next, binary)
+          for (const { id, text } of changes) {
+            if (text === null) batch.del(`${generation}/${id}`)
+            else batch.put(`${generation}/${id}`, text)
+          }
+        }),
       snapshot: async () => ({ version: await version(), chunks: this.#pages(generation) }),
       install: async (next) => {
         const staged = crypto.randomUUID()
-        await database.put(`unused/${staged}`, '', durably)
+        await this.#write((batch) => batch.put(`unused/${staged}`, ''))
         return {
-          write(chunk) {
+          write: (chunk) => {
             const page = JSON.parse(Buffer.from(chunk).toString()) as [string, string][]
-            return database.batch(
-              page.map(([id, value]) => ({ type: 'put', key: `${staged}/${id}`, value })),
-              durably,
-            )
+            return this.#write((batch) => page.forEach(([id, text]) => batch.put(`${staged}/${id}`, text)))
           },
           commit: async () => {
             const former = generation
-            const batch = database.batch().put<string, Uint8Array>(`version/${key}`, next, binary)
-            await batch
-              .put(`replica/${key}`, staged)
-              .del(`unused/${staged}`)
-              .put(`unused/${former}`, '')
-              .write(durably)
+            await this.#write((batch) =>
+              batch
+                .put<string, Uint8Array>(`version/${key}`, next, binary)
+                .put(`replica/${key}`, staged)
+                .del(`unused/${staged}`)
+                .put(`unused/${former}`, ''),
+            )
             generation = staged
             await this.#discard(former)
           },
@@ -90,14 +98,12 @@ export class Documents implements ShardStorage<Change, void, Query, Answer>, Asy
   }
 
   async remove(key: string): Promise<void> {
+    this.#throwIfFailed()
     const generation = await this.#database.get(`replica/${key}`)
     if (generation === undefined) return
-    await this.#database
-      .batch()
-      .del(`replica/${key}`)
-      .del(`version/${key}`)
-      .put(`unused/${generation}`, '')
-      .write(durably)
+    await this.#write((batch) =>
+      batch.del(`replica/${key}`).del(`version/${key}`).put(`unused/${generation}`, ''),
+    )
     await this.#discard(generation)
   }
 
@@ -116,8 +122,30 @@ export class Documents implements ShardStorage<Change, void, Query, Answer>, Asy
     return (await this.#database.keys(below(prefix)).all()).map((key) => key.slice(prefix.length + 1))
   }
 
+  /** Deletes in pages, because the writes of other replicas wait for each write. */
   async #discard(generation: string): Promise<void> {
-    await this.#database.clear(below(generation))
-    await this.#database.del(`unused/${generation}`)
+    await using keys = this.#database.keys(below(generation))
+    for (let page = await keys.nextv(1_000); page.length > 0; page = await keys.nextv(1_000))
+      await this.#write((batch) => page.forEach((key) => batch.del(key)), { sync: false })
+    await this.#write((batch) => batch.del(`unused/${generation}`), { sync: false })
+  }
+
+  /** Every write must come here. After a failed one, LevelDB acknowledges later writes, and loses them at its next opening. */
+  async #write(fill: (batch: Batch) => void, options = { sync: true }): Promise<void> {
+    this.#throwIfFailed()
+    await using batch = this.#database.batch()
+    fill(batch)
+    const write = batch
+      .write(options)
+      .catch((error: Error) => this.#failed.resolve((this.#failure ??= error)))
+    this.#writes = this.#writes.then(() => write)
+    await write
+    // Writes run on several threads, so one that has not reported yet may have failed before this one.
+    await this.#writes
+    this.#throwIfFailed()
+  }
+
+  #throwIfFailed(): void {
+    if (this.#failure !== undefined) throw this.#failure
   }
 }
