@@ -25,3 +25,14 @@ t.test(
     t.equal(await cluster.run('client', 'get', 'books', 'moby-dick'), 'Call me Ishmael.\n')
   },
 )
+
+t.test('the client finds its documents after the topic has grown', { timeout: 240_000 }, async (t) => {
+  await using stack = new AsyncDisposableStack()
+  const { run, store, client } = await openCluster(t.testdir(), [1], stack)
+  // Its checksum is odd.
+  await run('client', 'put', 'books', 'a', 'text')
+  await store.execute.createPartitions({ topics: [{ name: 'books', count: 2 }] })
+  await client.read({ topicName: 'books', partitionId: 1 }, { id: 'a' })
+  t.equal(await run('client', 'get', 'books', 'a'), 'text\n')
+  await t.rejects(run('client', 'get', 'films', 'a'), /no index named films/)
+})
