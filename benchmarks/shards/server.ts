@@ -15,6 +15,7 @@ export interface ServerTask {
 
 const { peers, ...task } = readTask() as ServerTask
 const store = await openStore(controller, { peers })
-const server = await serveShards({ ...task, store, change, query, storage: await Documents.open(task.path) })
+const storage = await Documents.open(task.path)
+const server = await serveShards({ ...task, store, change, query, storage, failed: storage.failed })
 await server.broker.ready()
 serve({})

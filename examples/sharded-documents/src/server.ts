@@ -18,6 +18,7 @@ await using server = await serveShards({
   change,
   query,
   storage,
+  failed: storage.failed,
   sessionTimeoutMs,
   logger: { debug: () => undefined, info: print, warn: print, error: print },
 })
