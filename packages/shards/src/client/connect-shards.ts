@@ -152,7 +152,7 @@ export function connectShards<Change = unknown, Result = unknown, Query = unknow
     random,
     logger: options.logger === undefined ? processWarnings(() => true, clock) : logger,
   })
-  const routes = new Routes(servers, clock)
+  const routes = new Routes(servers, clock, timeoutMs)
   const close = (): Promise<void> => {
     servers.close()
     return connections.close()

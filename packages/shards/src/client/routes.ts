@@ -24,18 +24,22 @@ const maxRoutes = 100_000
 /** A client whose leaders stay would miss that the other servers move. So it asks again after this time and this many calls. */
 const refreshMs = 1_000
 const refreshCalls = 20
+/** A server waits this long for the newest metadata, and then responds with what it has. */
+const maxBarrierMs = 1_000
 
 /** Remembers the leaders of shards. */
 export class Routes {
   readonly #servers: Servers
   readonly #clock: Clock
+  readonly #barrierMs: number
   readonly #routes = new Map<string, Route | Promise<Route>>()
   /** By the topic's name. A route with another id leads to a deleted topic. */
   readonly #topicIds = new Map<string, string>()
   #refreshedMs: number
   #calls = 0
 
-  constructor(servers: Servers, clock: Clock) {
+  constructor(servers: Servers, clock: Clock, timeoutMs: number) {
+    this.#barrierMs = Math.min(maxBarrierMs, timeoutMs / 4)
     this.#servers = servers
     this.#clock = clock
     this.#refreshedMs = clock.now()
@@ -91,7 +95,7 @@ export class Routes {
   }
 
   async #locate(name: ShardName, isFresh = false): Promise<Located> {
-    const found = await this.#servers.locate({ ...name, ...(isFresh && { isFresh }) })
+    const found = await this.#servers.locate({ ...name, ...(isFresh && { barrierMs: this.#barrierMs }) })
     // Either the topic is new, or the server lags behind one that has named the new topic.
     if (!isFresh && found.topicId !== (this.#topicIds.get(name.topicName) ?? found.topicId))
       return this.#locate(name, true)

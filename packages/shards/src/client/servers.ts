@@ -53,6 +53,7 @@ export class Servers {
   #turn: number
   #clusterId: string | undefined
   #firstClusterId: string | undefined
+  #search: Promise<unknown> | undefined
   #cancelReturn: Cancel | undefined
   #hasWarnedOfRelease = false
   #isClosed = false
@@ -89,14 +90,20 @@ export class Servers {
       replies.push(reply)
     }
     const { error } = replies.at(-1)!
-    const mayMove =
-      avoided === undefined && this.#options.clusterId === undefined && this.#foreignIds(replies).size > 0
-    const usual = new Set(this.#usual)
-    const rest = new Set([...this.#others.map(({ address }) => address), ...(mayMove ? usual : [])])
-    for (const address of mayMove ? replies.map((reply) => reply.address) : usual) rest.delete(address)
-    const answer = await this.#askAll(rest, question, replies)
-    if (answer !== undefined) return answerOf(answer)
-    if (mayMove && this.#clusterId === clusterId) this.#moveIfReplaced(replies, question)
+    if (
+      avoided === undefined &&
+      this.#options.clusterId === undefined &&
+      this.#foreignIds(replies).size > 0
+    ) {
+      const rest = this.#known.filter((address) => !replies.some((reply) => reply.address === address))
+      const answer = await this.#askAll(rest, question, replies)
+      if (answer !== undefined) return answerOf(answer)
+      if (this.#clusterId === clusterId) this.#moveIfReplaced(replies, question)
+    } else {
+      // They may be silent for this client, so the next attempt does not wait for them.
+      const rest = this.#known.slice(this.#usual.length)
+      this.#search ??= this.#askAll(rest, question, []).finally(() => (this.#search = undefined))
+    }
     throw error
   }
 
@@ -104,8 +111,8 @@ export class Servers {
   async ask(address: Address, question: Question): Promise<Reply> {
     const reply = await this.#request(address, question, this.#clusterId)
     const { membership, found } = reply
-    this.#firstClusterId ??= membership?.clusterId
-    this.#clusterId ??= membership?.clusterId
+    this.#firstClusterId ??= membership?.clusterId || undefined
+    this.#clusterId ??= this.#firstClusterId
     if (this.#isForeign(reply)) {
       for (const [id, known] of this.#leaders) if (known === address) this.#leaders.delete(id)
       this.#returnIfFirst(reply)
@@ -126,6 +133,10 @@ export class Servers {
 
   get #usual(): Address[] {
     return [...new Set([...this.#options.given, ...this.#leaders.values()])]
+  }
+
+  get #known(): Address[] {
+    return [...new Set([...this.#usual, ...this.#others.map(({ address }) => address)])]
   }
 
   async #request(address: Address, question: Question, clusterId: string | undefined): Promise<Reply> {
@@ -165,7 +176,7 @@ export class Servers {
   }
 
   #isForeign({ membership }: Reply): boolean {
-    return membership !== undefined && membership.clusterId !== this.#clusterId
+    return membership !== undefined && membership.clusterId !== '' && membership.clusterId !== this.#clusterId
   }
 
   /** The other clusters that given addresses have named. */
@@ -180,11 +191,11 @@ export class Servers {
 
   /** @param replies - from every known address */
   #moveIfReplaced(replies: readonly Reply[], question: Question): void {
-    // A refusal that names no cluster may be from this one. At a learned address, that of a login rather shows a stranger.
+    // A refusal that names no cluster may be from this one. At a learned address, a refused login or an empty server is a stranger.
     const mayBeOwn = (reply: Reply): boolean => {
       const code = errorCode(reply.error)
       if (this.#isForeign(reply) || !(reply.error instanceof RpcError) || code === 'RPC_TIMEOUT') return false
-      return code === 'SHARD_UNAVAILABLE' || this.#isGiven(reply)
+      return this.#isGiven(reply) || (code === 'SHARD_UNAVAILABLE' && reply.membership?.clusterId !== '')
     }
     const [other, ...more] = this.#foreignIds(replies)
     if (other === undefined || more.length > 0 || replies.some(mayBeOwn)) return
@@ -202,9 +213,7 @@ export class Servers {
     if (this.#isClosed || this.#clusterId === this.#firstClusterId) return
     this.#cancelReturn = clock.setTimer(returnIntervalMs, () => {
       const look = async (address: Address): Promise<void> =>
-        this.#returnIfFirst(
-          await this.#request(address, { ...question, isFresh: false }, this.#firstClusterId),
-        )
+        this.#returnIfFirst(await this.#request(address, { ...question, barrierMs: 0 }, this.#firstClusterId))
       void Promise.all(given.map(look)).then(() => this.#lookForFirst(question))
     })
   }

@@ -49,6 +49,12 @@ export class PieceReader {
     this.#parts = parts
   }
 
+  /** Reads the first part, after which `close` reaches the source's `finally`. */
+  async start(): Promise<this> {
+    this.#rest = (await this.#parts.next()).value ?? noBytes
+    return this
+  }
+
   async read(maxBytes: number): Promise<Piece> {
     const piece = Buffer.allocUnsafe(maxBytes)
     let length = 0

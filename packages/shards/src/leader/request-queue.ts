@@ -39,18 +39,18 @@ export interface WaitingRead extends Waiting {
 const overheadBytes = 2_048
 /** What a change adds to its group, beside its own bytes. */
 const framingBytes = 5
+/** A failed group up to this size is tried change by change. On a full disk, halving it further would double the calls. */
+const maxUnhalved = 16
 /** Only a request that has waited this long is checked for its caller, so that a shard without a backlog does not pay for that. */
 const backlogMs = 100
 
 /** The waiting requests of one shard. They share one limit of memory with those of all other shards. */
 export class RequestQueue {
-  /** The last round has left requests behind. */
-  hasBacklog = false
   readonly #ports: LeaderPorts
   #writes: WaitingWrite[] = []
   #reads: WaitingRead[] = []
   #bytes = 0
-  /** A failed group runs no reads, so they get the next round for themselves. */
+  /** A failed group runs no reads, so those that are older than every write get the next round for themselves. */
   #hasFailedGroup = false
 
   constructor(ports: LeaderPorts) {
@@ -94,7 +94,8 @@ export class RequestQueue {
 
   /** Removes the writes of the next group. */
   nextGroup(maxChanges: number): WaitingWrite[] {
-    const skips = this.#hasFailedGroup && this.#reads.length > 0
+    const skips =
+      this.#hasFailedGroup && (this.#reads[0]?.sinceMs ?? Infinity) < (this.#writes[0]?.sinceMs ?? 0)
     this.#hasFailedGroup = false
     const group: WaitingWrite[] = []
     const nowMs = this.#ports.clock.now()
@@ -111,7 +112,6 @@ export class RequestQueue {
       count += 1
     }
     this.#writes.splice(0, count)
-    this.hasBacklog = this.#writes.length > 0
     return group
   }
 
@@ -124,7 +124,8 @@ export class RequestQueue {
   /** The storage has thrown for this group, and is unchanged. One change must not fail the others, so each half is tried again. */
   groupFailed(writes: readonly WaitingWrite[], error: Error): void {
     this.#hasFailedGroup = true
-    for (const write of writes) write.maxGroup = Math.ceil(writes.length / 2)
+    for (const write of writes)
+      write.maxGroup = writes.length > maxUnhalved ? Math.ceil(writes.length / 2) : 1
     if (writes.length > 1) this.#writes = [...writes, ...this.#writes]
     else for (const { outcome } of writes.length === 1 ? writes : this.#reads.splice(0)) outcome.reject(error)
   }

@@ -13,15 +13,17 @@ import type { RequestQueue, Response, Waiting, WaitingWrite } from './request-qu
 
 /** The responses, the writes and the copies of a shard wait for a round's reads. */
 const minReadsMs = 100
-/** Distant followers get longer rounds, so that the confirmation takes only a small share of each. */
-const readsPerConfirmation = 10
+/** With distant followers or a slow sync, the reads get this many times the rest of a round, so that they keep their rate. */
+const readsPerOverhead = 8
 /** A synchronous storage stops the whole server for this long, and for one more query. */
 const maxTurnMs = 20
 
 /** One round of a leader: it applies the waiting changes, runs the waiting reads, and sends one request to each follower. */
 export class Round {
-  /** How long the slowest follower has taken to respond, in this round or else in an earlier one. */
-  confirmationMs: number
+  /** What it has taken beside its reads. Until it has ended, that of the round before. */
+  overheadMs: number
+  /** Whether it has sent a request to a follower, and so has let the event loop turn. */
+  hasSent = false
   readonly #replica: Replica
   readonly #partition: PartitionName
   readonly #queue: RequestQueue
@@ -31,6 +33,8 @@ export class Round {
   #writes: WaitingWrite[] = []
   readonly #reads: Waiting[] = []
   readonly #responses = new Map<Waiting, Response | Error>()
+  /** When it took its requests, plus the time of its reads. */
+  #startMs = 0
   #isAbandoned = false
   #hasTakenRequests = false
   #isConfirmed = false
@@ -40,9 +44,9 @@ export class Round {
     partition: PartitionName,
     queue: RequestQueue,
     ports: LeaderPorts,
-    confirmationMs: number,
+    overheadMs: number,
   ) {
-    this.confirmationMs = confirmationMs
+    this.overheadMs = overheadMs
     this.#replica = replica
     this.#partition = partition
     this.#queue = queue
@@ -51,7 +55,7 @@ export class Round {
 
   /** Settles its requests. @returns whether every follower that could be elected is now equal to the leader */
   async run(): Promise<boolean> {
-    const { server, termOf, metrics } = this.#ports
+    const { server, termOf, metrics, clock } = this.#ports
     try {
       await server().write(this.#partition, {
         apply: () => {
@@ -64,6 +68,7 @@ export class Round {
       this.#fail(error)
       return false
     }
+    this.overheadMs = clock.now() - this.#startMs
     if (this.#writes.length > 0) metrics.add('shard_writes', this.#writes.length)
     this.#respond(this.#writes)
     // The next round need not wait for a barrier.
@@ -84,6 +89,7 @@ export class Round {
     const order = compareTerms(term, previous)
     if (order < 0) throw this.#ahead(term)
     this.#hasTakenRequests = true
+    this.#startMs = this.#ports.clock.now()
     this.#writes = this.#queue.nextGroup(replica.stored.groupSize.changes)
     const { readCount } = this.#queue
     // Without a version of its own term, the leader could adopt a write that this read has missed.
@@ -114,17 +120,16 @@ export class Round {
 
   /** It leaves the rest to the next round when its results or its time reach their limits. */
   async #runReads(count: number): Promise<void> {
-    const { clock, limits } = this.#ports
-    const { targetMs } = this.#replica.stored.groupSize
-    let turnMs = clock.now()
-    const endMs =
-      turnMs + Math.max(minReadsMs, Math.min(readsPerConfirmation * this.confirmationMs, targetMs))
+    const { clock, limits, maxLagMs } = this.#ports
+    const startMs = clock.now()
+    const overheadMs = Math.max(this.overheadMs, startMs - this.#startMs)
+    const endMs = startMs + Math.max(minReadsMs, Math.min(readsPerOverhead * overheadMs, 0.8 * maxLagMs))
+    let turnMs = startMs
     let heldBytes = 0
     for (let index = 0; index < count && !this.#isAbandoned; index++) {
       const nowMs = clock.now()
       // Results wait in memory for the followers.
-      if (nowMs > endMs || heldBytes > (this.#queue.isFull ? limits.groupBytes : limits.resultBytes))
-        return void (this.#queue.hasBacklog = true)
+      if (nowMs > endMs || heldBytes > (this.#queue.isFull ? limits.groupBytes : limits.resultBytes)) break
       const request = this.#queue.nextRead(nowMs)
       if (request === undefined) continue
       this.#reads.push(request)
@@ -137,6 +142,7 @@ export class Round {
         : await request.read().catch((error: unknown) => error as Error)
       heldBytes += this.#keep(request, response)
     }
+    this.#startMs += clock.now() - startMs
   }
 
   #keep(request: Waiting, response: Response | Error): number {
@@ -147,11 +153,10 @@ export class Round {
   }
 
   async #send(follower: ShardFollower, previous: Position, group: Version | undefined): Promise<void> {
-    const { remote, isInSync, clock } = this.#ports
+    const { remote, isInSync } = this.#ports
     const there = remote(follower)
-    const startMs = clock.now()
+    this.hasSent = true
     const position = await there('append', { previous, groups: group === undefined ? [] : [group.bytes] })
-    this.confirmationMs = clock.now() - startMs
     // After an adoption, a healthy follower lacks the adopted groups.
     if (!isSame(position, group?.position ?? previous))
       await new CatchUp(

@@ -20,7 +20,7 @@ export class Shard {
   readonly #queue: RequestQueue
   #running: Promise<void> | undefined
   #round: Round | undefined
-  #confirmationMs = 0
+  #overheadMs = 0
   /** The shard server runs the pieces in order. */
   #lastImport: Promise<unknown> | undefined
   /** After an adoption, followers that count as equal are behind until a round has succeeded. */
@@ -121,13 +121,14 @@ export class Shard {
     do {
       const wasNeeded = this.#needsRound
       this.#needsRound = this.#isWoken = false
-      this.#round = new Round(this.replica, this.partition, this.#queue, this.#ports, this.#confirmationMs)
-      const hasSucceeded = await this.#round.run()
-      this.#confirmationMs = this.#round.confirmationMs
+      const round = new Round(this.replica, this.partition, this.#queue, this.#ports, this.#overheadMs)
+      this.#round = round
+      const hasSucceeded = await round.run()
+      this.#overheadMs = round.overheadMs
       this.#round = undefined
       this.#needsRound ||= wasNeeded && !hasSucceeded
-      // Without followers, a synchronous storage would run its whole backlog in one turn of the event loop.
-      if (this.#queue.hasBacklog && !this.#queue.isEmpty) await afterOthers()
+      // Without followers, a synchronous storage would run a whole burst in one turn of the event loop.
+      if (!round.hasSent) await afterOthers()
     } while (this.#isWoken || !this.#queue.isEmpty)
     this.#running = undefined
   }

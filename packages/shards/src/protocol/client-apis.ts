@@ -18,7 +18,7 @@ export type Server = z.infer<typeof Server>
 
 /** The servers that one response names beside the leader. */
 export const maxNamedServers = 5
-/** What a server says about its cluster, in a response to LocateShard 1 and in the details of its refusals. */
+/** What a server says about its cluster, in a response to LocateShard 1 and in the details of its refusals. The id is empty until it has one. */
 export const Membership = z.object({ clusterId, servers: z.array(Server).max(maxNamedServers) })
 export type Membership = z.infer<typeof Membership>
 
@@ -26,8 +26,8 @@ const Locate = z.object({
   ...name,
   /** A server of another cluster refuses. */
   clusterId: clusterId.optional(),
-  /** The server takes a barrier first. */
-  isFresh: z.boolean().optional(),
+  /** The server waits up to this long for a barrier first. */
+  barrierMs: z.number().min(0).max(60_000).optional(),
 })
 const Located = z.object({ topicId: shard.topicId, count: z.int().min(1), leader: Server.nullable() })
 

@@ -32,7 +32,7 @@ export async function sendSnapshot(
     const { version, chunks } = await replica.data.snapshot(revision)
     return new PieceReader(
       encodeSnapshot({ revision, version: version ?? encodeVersion(replica.head).bytes }, chunks),
-    )
+    ).start()
   })
   return {
     async step({ maxBytes }) {

@@ -21,9 +21,6 @@ export interface LocatePorts {
 
 type Located = ResponseOf<typeof locateApi>
 
-/** Without a controller no topic changes either, so the image then has to do. */
-const maxBarrierMs = 1_000
-
 /** Every response and refusal of version 1 names the cluster, so that a client can tell a server in trouble from a foreign one. */
 export function locateHandler(ports: LocatePorts): HandledApi {
   return handle(locateApi, async (request, context) => {
@@ -37,7 +34,7 @@ export function locateHandler(ports: LocatePorts): HandledApi {
 }
 
 async function locate(
-  { topicName, partitionId, clusterId, isFresh }: RequestOf<typeof locateApi>,
+  { topicName, partitionId, clusterId, barrierMs }: RequestOf<typeof locateApi>,
   context: RpcContext,
   { store, broker, clock, logger }: LocatePorts,
 ): Promise<Located> {
@@ -62,18 +59,18 @@ async function locate(
   const barrier = (): Promise<unknown> => store.barrier({ signal: context.signal })
   // The client may have just created the topic.
   if (find() === undefined) await barrier().catch((error: unknown) => Promise.reject(unavailable(error)))
-  else if (isFresh === true) {
+  else if (barrierMs !== undefined) {
+    // Without a controller no topic changes either, so the image then has to do.
     const onError = (err: unknown): void => logger.debug({ err }, 'a topic is counted without a barrier')
-    await within(clock, maxBarrierMs, barrier().catch(onError))
+    await within(clock, barrierMs, barrier().catch(onError))
   }
   const found = find()
   if (found !== undefined) return found
   throw new ShardError('SHARD_NOT_FOUND', `there is no topic ${topicName} with a partition ${partitionId}`)
 }
 
-function membershipOf({ store: { image }, labelledClusterId }: LocatePorts): Partial<Membership> {
+function membershipOf({ store: { image }, labelledClusterId }: LocatePorts): Membership {
   const clusterId = labelledClusterId ?? image.clusterId
-  if (!clusterId) return {}
   return { clusterId, servers: clusterId === image.clusterId ? someServers(image) : [] }
 }
 

@@ -2,7 +2,7 @@ import { childLogger, closers, isInstance } from '@quorate/base'
 import { processWarnings } from '@quorate/base/internal'
 import type { Broker, ShardServer } from '@quorate/broker'
 import { openHostedServer, type PartitionName } from '@quorate/broker/internal'
-import type { Controller } from '@quorate/controller'
+import { configByTopic, type Controller } from '@quorate/controller'
 import { endPointOfAddress } from '@quorate/controller/internal'
 import { type Address, serveRpc } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
@@ -32,7 +32,7 @@ export interface ShardService extends AsyncDisposable {
   readonly broker: Broker
   /**
    * Refuses new requests, moves the leaderships away, and closes the replicas. Running requests get 2 s to finish, or `maxLagMs` if
-   * no other server can lead any of its shards; a write that takes longer has an unknown outcome. With `controlled: false` it waits for
+   * none of its shards can serve without it; a write that takes longer has an unknown outcome. With `controlled: false` it waits for
    * neither. It always waits for the storage's running calls, and holds the disk's lock until they have ended. Idempotent.
    *
    * @throws SHARD_STORAGE_FAILED if a replica's `close` throws, after everything else is closed
@@ -194,7 +194,13 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
       { disown: (partition) => shards.get(partition)?.replica.disown() },
     )
     server = hosted.server
-    const canMove = (name: PartitionName): boolean => leads(name) && partitionOf(name)!.isr.length > 1
+    const canMove = (name: PartitionName): boolean => {
+      const topic = store.image.topics.get(name.topicId)
+      if (topic === undefined || !leads(name)) return false
+      return (
+        partitionOf(name)!.isr.length > Number(configByTopic(store.image, 'min.insync.replicas')(topic.name))
+      )
+    }
     shutdown = new Shutdown({ ...hosted, listener, shards, parts, canMove, maxLagMs, clock, logger })
     if (calls.failure !== undefined) shutdown.fail(calls.failure)
     warnIfLessSecured(options, logger)

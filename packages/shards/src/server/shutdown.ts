@@ -10,7 +10,7 @@ interface ShutdownPorts extends HostedServer {
   readonly shards: LocalShards
   /** Closes the listener, then the replicas, and then the disk's lock. */
   readonly parts: Closers
-  /** Whether this server leads the shard, and another could. */
+  /** Whether this server leads the shard, and its ISR can serve without it. */
   readonly canMove: (partition: PartitionName) => boolean
   readonly maxLagMs: number
   readonly clock: Clock
