@@ -3,13 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
-import { Cluster, shard } from './support/cluster.ts'
-
-const codeOf = (call: Promise<unknown>) =>
-  call.then(
-    () => 'ok',
-    (error) => error.code,
-  )
+import { Cluster, codeOf, shard, timeoutOf } from './support/cluster.ts'
 
 t.test('concurrent writes share groups, and each gets its own result on equal replicas', async (t) => {
   const cluster = await Cluster.open(t)
@@ -189,8 +183,38 @@ t.test('callers leave a silent leader soon after the election, also those that g
   t.ok(performance.now() - startMs < 8_000)
 })
 
-function timeoutOf(delayMs: number) {
-  const controller = new AbortController()
-  setTimeout(() => controller.abort(), delayMs)
-  return controller.signal
-}
+t.test('a result that the client cannot read has its own code, and the write is kept', async (t) => {
+  const cluster = await Cluster.open(t, { ids: [11], minimum: 1 })
+  await cluster.write(1)
+  cluster.stored(11)!.marks = Array(1_000_001).fill('')
+  await t.rejects(cluster.client.read(shard, null), { code: 'SHARD_RESULT_INVALID' })
+})
+
+const lookUp = (): Promise<never> => Promise.reject(new Error('the lookup has failed'))
+for (const [kind, change] of Object.entries({
+  refinement: z.string().refine(lookUp),
+  transform: z.string().transform(lookUp),
+}))
+  t.test(
+    `an asynchronous ${kind} that throws refuses the change, and does not end the process`,
+    async (t) => {
+      const cluster = await Cluster.open(t, { server: { change } })
+      await t.rejects(cluster.client.write(shard, 'a'), {
+        code: 'SHARD_INPUT_INVALID',
+        message: /synchronous/,
+      })
+      await sleep(10)
+    },
+  )
+
+t.test('a waiting request counts by its frame if the schema strips most of it', async (t) => {
+  const change = z.string().transform((mark) => mark.slice(0, 1))
+  const cluster = await Cluster.open(t, { server: { change, limits: { waitingBytes: 400_000 } } })
+  await cluster.write(1)
+  const stuck = sleep(500)
+  cluster.disk(11).hook = () => stuck
+  const writes = Array.from({ length: 20 }, () => cluster.client.write(shard, 'x'.repeat(50_000)))
+  await sleep(8)
+  t.equal(cluster.metrics.get('shard_busy_refusals'), 18)
+  await Promise.all(writes)
+})

@@ -245,3 +245,31 @@ export class Cluster {
     return { peers: { 1: 'controller:1' }, transport: this.network.transport(host), logger: silentLogger }
   }
 }
+
+export const codeOf = (call: Promise<unknown>) =>
+  call.then(
+    () => 'ok',
+    (error) => error.code ?? error.name,
+  )
+
+/** How many of the calls have each outcome. */
+export async function outcomesOf(calls: readonly Promise<unknown>[]) {
+  const counts: Record<string, number> = {}
+  for (const code of await Promise.all(calls.map(codeOf))) counts[code] = (counts[code] ?? 0) + 1
+  return counts
+}
+
+export function timeoutOf(delayMs: number) {
+  const controller = new AbortController()
+  setTimeout(() => controller.abort(), delayMs)
+  return controller.signal
+}
+
+export async function msOf(work: () => Promise<unknown>) {
+  const startMs = performance.now()
+  await work()
+  return performance.now() - startMs
+}
+
+/** The product's timeouts, instead of the short ones of this cluster. */
+export const defaultLag = { maxLagMs: 10_000 }

@@ -1,0 +1,168 @@
+// Virtual time.
+import { setTimeout as sleep } from 'node:timers/promises'
+import { silentLogger } from '@quorate/base'
+import { until } from '@quorate/testkit'
+import t, { type Test } from 'tap'
+import { Cluster, codeOf, shard } from './support/cluster.ts'
+
+const all = [11, 12, 13]
+
+async function startAt(cluster: Cluster, id: number, listen: string) {
+  await (await cluster.launch(id, { listen })).broker.ready()
+}
+
+async function moveTo(cluster: Cluster, id: number, listen: string) {
+  await cluster.stop(id)
+  await startAt(cluster, id, listen)
+  await cluster.healed()
+}
+
+/** Two clusters with a topic `marks`, and a transport on which any address can be given to the second one. */
+async function open(t: Test) {
+  const [production, staging] = [await Cluster.open(t), await Cluster.open(t)]
+  const taken = new Set<string>()
+  const [own, foreign] = [production, staging].map(({ network }) => network.transport('client'))
+  const transport = {
+    listen: own!.listen.bind(own),
+    connect: (address: string, options?: object) =>
+      (taken.has(address) ? foreign! : own!).connect(address, options),
+  }
+  const codes: string[] = []
+  const logger = { ...silentLogger, warn: ({ code }: { code?: string }) => void codes.push(code!) }
+  const connect = (more = {}) => production.connect({ transport, logger, timeoutMs: 8_000, ...more })
+  const replaceAll = async () => {
+    for (const id of all) await production.stop(id)
+    for (const id of all) taken.add(`server-${id}:1`)
+  }
+  return { production, staging, taken, codes, connect, replaceAll }
+}
+
+for (const servers of [['server-12:1', 'server-13:1'], ['server-11:1']])
+  t.test(
+    `clients of ${servers.join()} skip a server of another cluster at the address of their leader`,
+    async (t) => {
+      const { production, staging, taken, codes, connect } = await open(t)
+      const clients = Array.from({ length: 20 }, () => connect({ servers }))
+      for (const client of clients) await client.write(shard, 'a')
+      await moveTo(production, 11, 'server-11:2')
+      taken.add('server-11:1')
+      for (const client of clients) await client.write(shard, 'b')
+      t.strictSame([production.stored(12)!.marks.length, staging.contents(), codes], [40, ['', '', ''], []])
+    },
+  )
+
+t.test(
+  'a client stays while a server of its cluster responds, even if that one does not serve',
+  async (t) => {
+    const { production, staging, taken, codes, connect } = await open(t)
+    const client = connect()
+    await client.write(shard, 'a')
+    for (const id of [11, 12]) await production.stop(id)
+    for (const id of [11, 12]) taken.add(`server-${id}:1`)
+    production.network.block('observer-13', 'controller')
+    await sleep(3_000)
+    t.equal(await codeOf(client.write(shard, 'b')), 'SHARD_UNAVAILABLE')
+    t.strictSame([staging.contents()[0], codes], ['', []])
+  },
+)
+
+t.test(
+  'a client moves to a cluster that has replaced its own, and returns when its own is back',
+  async (t) => {
+    const { production, staging, taken, codes, connect, replaceAll } = await open(t)
+    const client = connect()
+    await client.write(shard, 'a')
+    await replaceAll()
+    await client.write(shard, 'b')
+    t.strictSame([staging.contents()[0], codes], ['b', ['SHARD_CLUSTER_CHANGED']])
+    // Its leader there keeps serving.
+    await staging.stop(13)
+    taken.delete('server-13:1')
+    await Promise.all(all.map((id) => startAt(production, id, `server-${id}:${id === 13 ? 1 : 2}`)))
+    await sleep(6_000)
+    await client.write(shard, 'c')
+    t.strictSame([production.contents()[0], staging.contents()[0], codes.length], ['a c', 'b', 2])
+  },
+)
+
+t.test('with clusterId, a client uses no other cluster, not even at its first call', async (t) => {
+  const { production, staging, connect, replaceAll } = await open(t)
+  const [early, late] = [1, 2].map(() => connect({ clusterId: production.controller.image.clusterId }))
+  await early!.write(shard, 'a')
+  await replaceAll()
+  for (const client of [early!, late!])
+    await t.rejects(client.write(shard, 'b'), { code: 'SHARD_UNAVAILABLE', message: /another cluster/ })
+  t.equal(staging.contents()[0], '')
+  t.throws(() => connect({ clusterId: 1 }), TypeError)
+})
+
+for (const order of [all, all.toReversed()])
+  t.test(
+    `a busy client follows servers that move to new addresses in the order ${order.join()}`,
+    async (t) => {
+      const cluster = await Cluster.open(t)
+      const stop = cluster.load(2, 20)
+      for (const id of order) {
+        await sleep(1_500)
+        await moveTo(cluster, id, `server-${id}:2`)
+      }
+      await sleep(500)
+      t.strictSame(
+        (await stop()).errors.filter((code) => code !== 'SHARD_OUTCOME_UNKNOWN'),
+        [],
+      )
+    },
+  )
+
+t.test('shardCount sees a topic that has just grown', async (t) => {
+  const cluster = await Cluster.open(t, { network: { latencyMs: { minMs: 0, meanMs: 20 } } })
+  const counts = []
+  for (let count = 2; count < 22; count++) {
+    await cluster.controller.execute.createPartitions({ topics: [{ name: 'marks', count }] })
+    counts.push((await cluster.client.shardCount('marks')) - count)
+  }
+  t.strictSame(counts, Array(20).fill(0))
+})
+
+t.test('after shardCount, no write goes to a deleted topic whose leader lags', async (t) => {
+  const cluster = await Cluster.open(t, { assignments: [[11]], minimum: 1 })
+  const client = cluster.connect({ servers: ['server-12:1'] })
+  await client.write(shard, 'old')
+  cluster.network.block('controller', 'observer-11')
+  await cluster.controller.execute.deleteTopics({ topics: [{ name: 'marks' }] })
+  await cluster.createTopic('marks', [[12]])
+  await client.shardCount('marks')
+  await client.write(shard, 'new')
+  t.strictSame(cluster.contents(), ['new'])
+})
+
+t.test('shardCount responds within a short timeout without a controller', async (t) => {
+  const cluster = await Cluster.open(t)
+  await until(() => cluster.stored(13) !== undefined)
+  await cluster.healed()
+  for (const id of all) cluster.network.block(`observer-${id}`, 'controller')
+  t.equal(await cluster.connect({ timeoutMs: 500 }).shardCount('marks'), 1)
+})
+
+t.test('a client that reaches only its leader does not wait for the other servers', async (t) => {
+  const cluster = await Cluster.open(t, { assignments: [[11]], minimum: 1 })
+  const client = cluster.connect({ servers: ['server-11:1'], timeoutMs: 1_900 })
+  for (const id of [12, 13]) cluster.network.block('client', `server-${id}`)
+  await client.write(shard, 'a')
+  await cluster.stop(11)
+  const write = codeOf(client.write(shard, 'b'))
+  await sleep(200)
+  await cluster.start(11)
+  t.equal(await write, 'ok')
+})
+
+t.test('an empty server at a learned address does not keep a client from a rebuilt cluster', async (t) => {
+  const { staging, connect, replaceAll } = await open(t)
+  const client = connect({ servers: ['server-12:1'] })
+  await client.write(shard, 'a')
+  await replaceAll()
+  await staging.stop(13)
+  staging.network.block('observer-14', 'controller')
+  await staging.launch(14, { listen: 'server-13:1' })
+  t.equal(await codeOf(client.write(shard, 'b')), 'ok')
+})

@@ -1,0 +1,90 @@
+// Virtual time.
+import { readFileSync, writeFileSync } from 'node:fs'
+import { silentLogger, systemClock, systemRandom } from '@quorate/base'
+import { type Api, handle, rpcClient, serveRpc, type Transport } from '@quorate/transport'
+import { memoryNetwork } from '@quorate/transport-memory'
+import t from 'tap'
+import { exportApi, importApi, locateApi } from '../src/protocol/client-apis.ts'
+import { Cluster, shard } from './support/cluster.ts'
+
+const firstVersionOf = (api: Api): Api => ({ ...api, versions: api.versions.slice(0, 1) })
+const ports = { clock: systemClock, random: systemRandom }
+const server = { id: 11, address: 'server-11:1' }
+const step = { ...shard, topicId: 'AbCdEfGhIjKlMnOpQrSt-_', stream: 's', index: 2 }
+const piece = { bytes: Uint8Array.of(1, 2), isLast: true }
+const exchanges: [Api, unknown, unknown][] = [
+  [
+    locateApi,
+    { ...shard, clusterId: 'here', barrierMs: 250 },
+    { topicId: step.topicId, count: 4, leader: server, clusterId: 'here', servers: [server] },
+  ],
+  [exportApi, { ...step, maxBytes: 1_024 }, { ...piece, waitedMs: 1.5 }],
+  [importApi, { ...step, ...piece }, { waitedMs: 500 }],
+]
+
+t.test('the requests and responses of version 1 keep their bytes', async (t) => {
+  const inner = memoryNetwork().transport('host')
+  const frames: string[] = []
+  const record = (frame: Uint8Array | readonly Uint8Array[]) =>
+    frames.push(Buffer.concat([frame].flat()).toString('hex'))
+  const transport: Transport = {
+    connect: (address) => inner.connect(address),
+    listen: (address, handler) =>
+      inner.listen(address, async (frame, context) => {
+        record(frame)
+        const response = await handler(frame, context)
+        record(response)
+        return response
+      }),
+  }
+  const handlers = exchanges.map(([api, , response]) => handle(api, () => response))
+  await using listener = await serveRpc({ transport, address: 'host:1', handlers })
+  await using client = rpcClient({ ...ports, transport, address: listener.address })
+  for (const [api, request, response] of exchanges) t.same(await client.request(api, request), response)
+  const file = `${import.meta.dirname}/fixtures/1/frames.txt`
+  // The first exchange is that of the versions.
+  const text = `${frames.slice(2).join('\n')}\n`
+  if (process.env['REWRITE'] === '1') writeFileSync(file, text)
+  t.equal(text, readFileSync(file, 'utf8'))
+})
+
+t.test('a client of version 0 locates, exports and imports', async (t) => {
+  const cluster = await Cluster.open(t, {
+    assignments: [
+      [11, 12],
+      [11, 12],
+    ],
+  })
+  await cluster.write(1)
+  await using old = rpcClient({
+    ...ports,
+    transport: cluster.network.transport('client'),
+    address: server.address,
+  })
+  const { topicId } = cluster.partition
+  t.strictSame(await old.request(firstVersionOf(locateApi), shard), { topicId, count: 2, leader: server })
+  const first = { ...step, topicId, index: 0 }
+  const exported = (await old.request(firstVersionOf(exportApi), { ...first, maxBytes: 1_024 })) as object
+  t.equal(await old.request(firstVersionOf(importApi), { ...first, ...exported, partitionId: 1 }), null)
+  t.strictSame(cluster.contents(1), ['w0', 'w0'])
+})
+
+t.test('a client with clusterId uses a server of version 0, and warns once', async (t) => {
+  const cluster = await Cluster.open(t)
+  const located = { topicId: cluster.partition.topicId, count: 1, leader: server }
+  const handlers = [handle(firstVersionOf(locateApi), () => located)]
+  await using old = await serveRpc({
+    transport: cluster.network.transport('old'),
+    address: 'old:1',
+    handlers,
+  })
+  const codes: unknown[] = []
+  const logger = { ...silentLogger, warn: ({ code }: { code?: string }) => void codes.push(code) }
+  const client = cluster.connect({
+    servers: [old.address],
+    clusterId: cluster.controller.image.clusterId,
+    logger,
+  })
+  t.strictSame([await client.shardCount('marks'), await client.write(shard, 'a')], [1, 1])
+  t.strictSame(codes, ['SHARD_CLUSTER_UNKNOWN'])
+})
