@@ -18,7 +18,7 @@ export interface Limits {
   readonly recentBytes: number
   /** The recent groups of all replicas that are. */
   readonly pinnedBytes: number
-  /** The waiting requests and their results. One shard may use a quarter, and no more than is still free. */
+  /** The waiting requests and their results. One shard may use a quarter. An eighth more is a reserve for shards that use little. */
   readonly waitingBytes: number
   /** The open snapshots that repair or move replicas. */
   readonly copies: number

@@ -30,7 +30,7 @@ export interface ShardReplica<Change = unknown, Result = unknown, Query = unknow
    * Applies the changes in order, and stores `version`, atomically and durably. `changes` is frozen, and may be empty.
    *
    * It must be deterministic, so the time and random values belong into a change. A replica that catches up gets the same changes in
-   * fewer calls. Return a refusal as a result: an error must leave the replica unchanged, and a follower that throws cannot continue.
+   * fewer calls. Return a refusal as a result: an error must leave the replica unchanged, and a follower that throws leaves the ISR.
    *
    * @param revision - that of the leader, which has validated the changes
    * @returns one result for each change, or nothing

@@ -154,3 +154,29 @@ t.test('a snapshot that opens during the failure is ended', async (t) => {
   await t.rejects(Array.fromAsync(cluster.connect({ timeoutMs: 1_000 }).export(shard)))
   t.strictSame([await failed, openViews], [cause, 0])
 })
+
+t.test('a replica does not count as failing while some of its exports succeed', async (t) => {
+  const cluster = await Cluster.open(t, { server: defaultLag })
+  await cluster.write(1)
+  let chunks = 0
+  cluster.disk(11).hook = (call) => call === 'chunk' && ++chunks % 2 === 1 && Promise.reject(cause)
+  const outcomes = []
+  for (let count = 0; count < 3; count++) {
+    outcomes.push(await codeOf(Array.fromAsync(cluster.client.export(shard))))
+    await sleep(10_000)
+  }
+  t.strictSame(outcomes, ['SHARD_STORAGE_FAILED', 'ok', 'SHARD_STORAGE_FAILED'])
+  t.equal(cluster.metrics.get('shard_failing_replicas 11'), undefined)
+})
+
+t.test('a leader whose apply suspends its replica after an error is replaced at once', async (t) => {
+  const { cluster, broker } = await open(t)
+  cluster.disk(11).hook = (call) => {
+    if (call !== 'apply') return
+    void broker.suspend(cluster.partition)
+    throw cause
+  }
+  await codeOf(cluster.client.write(shard, 'a'))
+  t.ok((await msOf(() => cluster.write(1, 'b'))) < 500)
+  t.equal(cluster.stored(12)!.marks.join(' '), 'w0 b0')
+})

@@ -63,15 +63,19 @@ t.test('a closing server passes its backlog to the next leader, and no write has
   t.strictSame([await writes, cluster.stored(12)!.marks.length], [{ ok: 1_000 }, 1_001])
 })
 
-t.test('a sole server finishes a slow write before it closes', async (t) => {
-  const cluster = await Cluster.open(t, { ids: [11], minimum: 1, server: defaultLag })
-  await cluster.write(1)
-  cluster.disk(11).hook = (call) => call === 'apply' && sleep(5_000)
-  const write = codeOf(cluster.client.write(shard, 'a'))
-  await sleep(100)
-  await cluster.stop(11)
-  t.equal(await write, 'ok')
-})
+for (const ids of [[11], all])
+  t.test(
+    `a leader of ${ids.length} replicas finishes a slow write before it closes, if no other shard waits`,
+    async (t) => {
+      const cluster = await Cluster.open(t, { ids, minimum: 1, server: defaultLag })
+      await cluster.write(1)
+      cluster.disk(11).hook = (call) => call === 'apply' && sleep(5_000)
+      const write = codeOf(cluster.client.write(shard, 'a'))
+      await sleep(100)
+      await cluster.stop(11)
+      t.equal(await write, 'ok')
+    },
+  )
 
 t.test('after the suspension of a hung shard, only its running write has an unknown outcome', async (t) => {
   const { cluster, hang } = await open(t, 1)

@@ -37,6 +37,7 @@ export interface WaitingRead extends Waiting {
 
 /** The objects of a waiting request, in the RPC layer and here. */
 const overheadBytes = 2_048
+const reserveShare = 1 / 8
 /** What a change adds to its group, beside its own bytes. */
 const framingBytes = 5
 /** A failed group up to this size is tried change by change. On a full disk, halving it further would double the calls. */
@@ -65,10 +66,13 @@ export class RequestQueue {
     return this.#reads.length
   }
 
-  /** Shards that are stuck must leave room for the others. */
+  /** Four stuck shards can fill the limit. The others then share a reserve, of which none takes more than is still free. */
   get isFull(): boolean {
-    const { limits, waiting } = this.#ports
-    return this.#bytes >= Math.min(limits.waitingBytes / 4, limits.waitingBytes - waiting.bytes)
+    const { waitingBytes } = this.#ports.limits
+    const { bytes } = this.#ports.waiting
+    return (
+      this.#bytes >= (bytes < waitingBytes ? waitingBytes / 4 : (1 + reserveShare) * waitingBytes - bytes)
+    )
   }
 
   /** @throws SHARD_BUSY */

@@ -131,7 +131,7 @@ export class Replica implements Steps {
     const maxBytes = Math.min(request.maxBytes, this.#ports.limits.pieceBytes)
     return this.#outgoing.step({ ...request, maxBytes }, places, async () => {
       await this.trust()
-      return sendSnapshot(this.stored, this.#ports.revision)
+      return sendSnapshot(this.stored, this.#ports)
     })
   }
 

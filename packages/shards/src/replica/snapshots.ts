@@ -25,7 +25,7 @@ const reported = (): undefined => undefined
 
 export async function sendSnapshot(
   replica: StoredReplica,
-  ownRevision: number,
+  { revision: ownRevision, calls }: StoragePorts & { readonly revision: number },
 ): Promise<Transfer<StepRequest<'take'>, Piece>> {
   const revision = Math.max(ownRevision, replica.head.stateRevision)
   const reader = await replica.call('snapshot', async () => {
@@ -37,6 +37,7 @@ export async function sendSnapshot(
   return {
     async step({ maxBytes }) {
       const piece = await replica.call('snapshot', () => reader.read(maxBytes))
+      if (piece.isLast) calls.succeeded('snapshot', replica.head.key)
       return { response: piece, isLast: piece.isLast }
     },
     end: () => replica.call('return', () => reader.close()).catch(reported),

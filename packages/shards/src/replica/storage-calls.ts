@@ -75,7 +75,8 @@ export class StorageCalls {
     this.#cancelWatch ??= clock.setTimer(maxLagMs, () => this.#watch())
     try {
       const result = await action()
-      this.#succeeded(method, key)
+      // A full or damaged disk passes the first steps of each transfer.
+      if (method !== 'install' && method !== 'snapshot') this.succeeded(method, key)
       return result
     } catch (cause) {
       const message = `${method}${key && ` of ${key}`} has thrown: ${errorMessage(cause)}`
@@ -88,6 +89,15 @@ export class StorageCalls {
       this.#running.delete(running)
       if (this.#held.delete(key)) metrics.set('shard_held_replicas', this.#held.size)
     }
+  }
+
+  /** Ends the method's streak of errors. A snapshot has succeeded with its last chunk. */
+  succeeded(method: StorageMethod, key: string): void {
+    const streaks = this.#streaks.get(key)
+    if (streaks === undefined) return
+    if (method === 'commit' || method === 'remove') streaks.clear()
+    streaks.delete(method)
+    this.#review(key)
   }
 
   /** Call it after the last call has ended. */
@@ -111,15 +121,6 @@ export class StorageCalls {
     }
     const [next] = this.#running
     this.#cancelWatch = next && clock.setTimer(next.dueMs - nowMs, () => this.#watch())
-  }
-
-  #succeeded(method: StorageMethod, key: string): void {
-    const streaks = this.#streaks.get(key)
-    // A full or damaged disk passes the first steps of each transfer.
-    if (streaks === undefined || method === 'install' || method === 'snapshot') return
-    if (method === 'commit' || method === 'remove') streaks.clear()
-    streaks.delete(method)
-    this.#review(key)
   }
 
   #failed(method: StorageMethod, key: string): void {

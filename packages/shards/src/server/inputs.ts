@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { errorMessage } from '@quorate/broker/internal'
 import { packValue, unpackValue } from '@quorate/store/internal'
 import { z } from 'zod'
@@ -38,7 +39,7 @@ function safeParse(schema: z.ZodType, value: unknown): z.ZodSafeParseResult<unkn
   // The option needs only `safeParse`, which a schema of zod 3 has too.
   if (!(schema instanceof z.core.$ZodType)) return (schema as z.ZodType).safeParse(value)
   const result = schema._zod.run({ value, issues: [] }, {})
-  if (result instanceof Promise) {
+  if (isInstance(result, Promise)) {
     // The caller gets an error whatever its outcome.
     result.catch(() => undefined)
     throw new Error('its schema must be synchronous')

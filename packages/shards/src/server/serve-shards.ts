@@ -31,8 +31,8 @@ export interface ShardService extends AsyncDisposable {
   /** For `ready`, `failed`, `suspend` and the rest of the life cycle. Close the service, and not the broker. */
   readonly broker: Broker
   /**
-   * Refuses new requests, moves the leaderships away, and closes the replicas. Running requests get 2 s to finish, or `maxLagMs` if
-   * none of its shards can serve without it; a write that takes longer has an unknown outcome. With `controlled: false` it waits for
+   * Refuses new requests, moves the leaderships away, and closes the replicas. Running requests get 2 s to finish, or up to `maxLagMs`
+   * while no other shard waits to move; a write that takes longer has an unknown outcome. With `controlled: false` it waits for
    * neither. It always waits for the storage's running calls, and holds the disk's lock until they have ended. Idempotent.
    *
    * @throws SHARD_STORAGE_FAILED if a replica's `close` throws, after everything else is closed

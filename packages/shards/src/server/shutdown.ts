@@ -56,7 +56,11 @@ export class Shutdown {
       const moving = [...shards.all].filter(({ partition }) => canMove(partition))
       // The next leader serves them sooner, and a backlog would still be running at the limit.
       for (const shard of moving) shard.refuseWaiting(closing)
-      await within(clock, moving.length > 0 ? maxDrainMs : maxLagMs, shards.idle())
+      const idle = shards.idle()
+      await within(clock, maxDrainMs, idle)
+      // A longer wait harms no shard until one is ready to move.
+      const ready = Promise.race([idle, ...moving.map((shard) => shard.idle())])
+      await within(clock, Math.max(0, maxLagMs - maxDrainMs), ready)
     }
     await this.#failing
     await server.close({ controlled })
