@@ -55,6 +55,7 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'docs/reference/problems.md': ['STORE_VOTER_AWAY'],
   'docs/reference/server-properties.md': ['process.roles'],
   'docs/security.md': ['# Create certificates'],
+  'docs/sharded-operations.md': ['shard-alerts.yaml'],
 }
 
 t.test('a page that a released message or alert rule names still leads to its answer', async (t) => {

@@ -19,7 +19,7 @@ export interface OpenTelemetryMeter {
   readonly createUpDownCounter: Create<Adder>
 }
 
-/** An entry of `logMetrics`, `raftMetrics`, `storeMetrics`, `brokerMetrics` or `coordinationMetrics`. */
+/** An entry of `logMetrics`, `raftMetrics`, `storeMetrics`, `brokerMetrics`, `shardMetrics` or `coordinationMetrics`. */
 export interface DescribedMetric {
   readonly name: string
   readonly kind: 'counter' | 'distribution' | 'gauge' | 'level'

@@ -60,7 +60,7 @@ export interface Broker extends AsyncDisposable {
   /**
    * Resolves with the error that stopped the broker, after it has released its resources: BROKER_REGISTRATION_REFUSED,
    * BROKER_REGISTRATION_TIMEOUT, BROKER_STORE_FAILED, BROKER_STORAGE_FAILED, BROKER_STORAGE_MISMATCH, INVARIANT_BROKEN or, with
-   * `isCaughtUp`, BROKER_METADATA_RESTORED. It stays pending after `close`.
+   * `isCaughtUp`, BROKER_METADATA_RESTORED. For `serveShards`, also the error of its option `failed`. It stays pending after `close`.
    */
   readonly failed: Promise<Error>
 
