@@ -166,3 +166,12 @@ t.test('an empty server at a learned address does not keep a client from a rebui
   await staging.launch(14, { listen: 'server-13:1' })
   t.equal(await codeOf(client.write(shard, 'b')), 'ok')
 })
+
+t.test('a new client skips a server that is left over from a cluster without controllers', async (t) => {
+  const { production, staging, taken, connect } = await open(t)
+  taken.add('server-13:1')
+  staging.network.block('observer-13', 'controller')
+  await sleep(3_000)
+  await connect({ servers: ['server-13:1', 'server-12:1'], random: () => 0 }).write(shard, 'a')
+  t.equal(production.contents()[0], 'a')
+})

@@ -180,3 +180,19 @@ t.test('a leader whose apply suspends its replica after an error is replaced at 
   t.ok((await msOf(() => cluster.write(1, 'b'))) < 500)
   t.equal(cluster.stored(12)!.marks.join(' '), 'w0 b0')
 })
+
+t.test('a replica that its apply has suspended stays suspended if its version throws too', async (t) => {
+  const { cluster, broker } = await open(t)
+  cluster.disk(11).hook = (call) => {
+    if (call !== 'apply') return
+    cluster.disk(11).failsVersion = true
+    void broker.suspend(cluster.partition)
+    throw cause
+  }
+  t.equal(await codeOf(cluster.client.write(shard, 'a')), 'SHARD_OUTCOME_UNKNOWN')
+  Object.assign(cluster.disk(11), { failsVersion: false, hook: () => undefined })
+  await sleep(10_000)
+  t.strictSame(cluster.partition.isr, [12, 13])
+  broker.resume(cluster.partition)
+  await cluster.healed()
+})

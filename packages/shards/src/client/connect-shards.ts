@@ -36,7 +36,7 @@ export interface ConnectShardsOptions {
   readonly servers: readonly Address[]
   /**
    * The id that `beginCluster` has set. The client then uses no other cluster. Without it, the client moves to a cluster that has replaced
-   * its own at the addresses in `servers`, and warns with SHARD_CLUSTER_CHANGED. @default that of the first server that responds
+   * its own at the addresses in `servers`, and warns with SHARD_CLUSTER_CHANGED. @default that of the first server that serves it
    */
   readonly clusterId?: string
   /** @default TCP */

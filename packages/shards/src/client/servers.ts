@@ -111,7 +111,8 @@ export class Servers {
   async ask(address: Address, question: Question): Promise<Reply> {
     const reply = await this.#request(address, question, this.#clusterId)
     const { membership, found } = reply
-    this.#firstClusterId ??= membership?.clusterId || undefined
+    // A server that does not serve may be left over from a cluster that is gone.
+    if (this.#isAnswer(reply)) this.#firstClusterId ??= membership?.clusterId
     this.#clusterId ??= this.#firstClusterId
     if (this.#isForeign(reply)) {
       for (const [id, known] of this.#leaders) if (known === address) this.#leaders.delete(id)
@@ -121,8 +122,9 @@ export class Servers {
     }
     if (found !== undefined && membership === undefined) this.#warnOfRelease(address)
     if (found?.leader) this.#remember(found.leader)
-    if (membership !== undefined && membership.servers.length > 0) this.#others = membership.servers
-    for (const server of membership?.servers ?? []) if (this.#leaders.has(server.id)) this.#remember(server)
+    if (membership === undefined || membership.clusterId !== this.#clusterId) return reply
+    if (membership.servers.length > 0) this.#others = membership.servers
+    for (const server of membership.servers) if (this.#leaders.has(server.id)) this.#remember(server)
     return reply
   }
 
@@ -176,7 +178,8 @@ export class Servers {
   }
 
   #isForeign({ membership }: Reply): boolean {
-    return membership !== undefined && membership.clusterId !== '' && membership.clusterId !== this.#clusterId
+    const named = membership?.clusterId ?? ''
+    return named !== '' && named !== (this.#clusterId ?? named)
   }
 
   /** The other clusters that given addresses have named. */

@@ -1,7 +1,7 @@
 import { childLogger, closers, isInstance } from '@quorate/base'
 import { processWarnings } from '@quorate/base/internal'
 import type { Broker, ShardServer } from '@quorate/broker'
-import { openHostedServer, type PartitionName } from '@quorate/broker/internal'
+import { type HostedServer, openHostedServer, type PartitionName } from '@quorate/broker/internal'
 import { configByTopic, type Controller } from '@quorate/controller'
 import { endPointOfAddress } from '@quorate/controller/internal'
 import { type Address, serveRpc } from '@quorate/transport'
@@ -90,6 +90,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
     ...(credentials && { credentials }),
   })
   let server: ShardServer | undefined
+  let hosted: HostedServer | undefined
   let shutdown: Shutdown | undefined
   const report = errorReporter(logger, clock)
   const calls = new StorageCalls({
@@ -137,11 +138,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
       server!.broker.brokerEpoch ?? 0,
     ],
     isInSync: (follower) => partitionOf(follower)?.isr.includes(follower.brokerId) === true,
-    // It leaves the ISR, and returns through a copy.
-    onDoubt(key) {
-      void server!.broker.suspend(partitionOfKey(key)!)
-      server!.broker.resume(partitionOfKey(key)!)
-    },
+    onDoubt: (key) => hosted!.resign(partitionOfKey(key)!),
   }
   const shards: LocalShards = new LocalShards(options.storage, ports, random, () => server!.broker)
   const parts = closers()
@@ -175,7 +172,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
         logger,
       }),
     )
-    const hosted = await openHostedServer(
+    hosted = await openHostedServer(
       {
         ...others,
         clock,
