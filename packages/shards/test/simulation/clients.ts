@@ -1,36 +1,53 @@
 import { errorCode } from '@quorate/base'
 import type { Run } from '../../../broker/test/shards/simulation/run.ts'
-import { encodeSnapshot, SnapshotDecoder, type SnapshotHeader } from '../../src/format/snapshot-stream.ts'
-import { connectShards, type ShardClient } from '../../src/index.ts'
+import {
+  type Chunks,
+  encodeSnapshot,
+  SnapshotDecoder,
+  type SnapshotHeader,
+} from '../../src/format/snapshot-stream.ts'
+import { connectShards, type ShardClient, type ShardName } from '../../src/index.ts'
 import { History, type Operation } from './history.ts'
 import type { Observer } from './observer.ts'
 import { padding } from './storage.ts'
 import type { Lists } from './system.ts'
+import { secondTopic } from './topics.ts'
 
 type Client = ShardClient<string, number, null, string[]>
 
-/** The errors that faults explain, by operation. All but the unknown outcome promise that nothing is written. */
+/** The errors that faults explain, by operation. All but the unknown outcome and an abort promise that nothing is written. */
 const expected = {
   write: /^SHARD_(UNAVAILABLE|STORAGE_FAILED|OUTCOME_UNKNOWN)$/,
   read: /^SHARD_(UNAVAILABLE|STORAGE_FAILED)$/,
   export: /^SHARD_(UNAVAILABLE|STORAGE_FAILED|TRANSFER_LOST)$/,
   import: /^SHARD_(UNAVAILABLE|STORAGE_FAILED|TRANSFER_LOST|OUTCOME_UNKNOWN)$/,
 }
+/** Of the steady load. */
 const maxPending = 8
-/** Between two bursts of the load. */
+/** Between two steps of the load. */
 const maxIntervalMs = 300
+
+/** An export. */
+interface Backup {
+  readonly pieces: Chunks
+  readonly header: SnapshotHeader
+  readonly marks: readonly string[]
+}
 
 /** Sends requests through `connectShards`, and records their histories. Each method resolves with `undefined` after an expected error. */
 export class Clients {
   /** The shards that the load uses. */
-  readonly shards: number[]
+  shards: number[]
   /** A machine that the writers cannot reach. */
   onlyRead: number | undefined
   writeShare = 0.7
-  pending = 0
+  /** The share of callers that give up early. */
+  abortShare = 0
   readonly writer: Client
   /** Only a refusal changes its routes, so it stays with a deposed leader that responds. */
   readonly reader: Client
+  /** It has the default timeout, and so outlasts a backlog. */
+  readonly patient: Client
   readonly #run: Run<Lists>
   readonly #observer: Observer
   readonly #all: Client[] = []
@@ -42,18 +59,26 @@ export class Clients {
   constructor(run: Run<Lists>, machines: readonly number[], observer: Observer) {
     this.#run = run
     this.#observer = observer
-    this.shards = run.system.partitions.map(({ partitionId }) => partitionId)
-    this.writer = this.connect(machines, (machine) => machine === this.onlyRead)
+    this.shards = [...run.system.names.keys()]
+    this.writer = this.connect(machines, { isCutFrom: (machine) => machine === this.onlyRead })
     this.reader = this.connect(machines.toReversed())
+    this.patient = this.connect(machines, { timeoutMs: 30_000 })
     this.#tick()
   }
 
-  connect(machines: readonly number[], isCutFrom?: (machine: number) => boolean): Client {
+  get pending(): number {
+    return this.#histories.reduce((sum, { pending }) => sum + pending, 0)
+  }
+
+  connect(
+    machines: readonly number[],
+    { isCutFrom, timeoutMs = 3_000 }: { isCutFrom?: (machine: number) => boolean; timeoutMs?: number } = {},
+  ): Client {
     const { system, random } = this.#run
     const client: Client = connectShards({
       servers: machines.map((machine) => `broker-${machine}:1`),
       transport: system.wires.transport(`client-${this.#all.length}`, isCutFrom),
-      timeoutMs: 3_000,
+      timeoutMs,
       clock: system.cluster.clock,
       random,
     })
@@ -65,41 +90,63 @@ export class Clients {
     return (this.#histories[shard] ??= new History())
   }
 
+  /** A deleted shard's number passes to its successor. */
+  forget(shard: number): void {
+    this.#histories[shard] = new History()
+  }
+
   /** Stops the load for `ms`. It begins paused. */
   pause(ms: number): void {
     this.#pausedUntilMs = this.#run.system.cluster.clock.now() + ms
   }
 
   /** @returns its mark */
-  async write(shard: number, client = this.writer): Promise<string | undefined> {
+  async write(shard: number, client = this.writer, signal = this.#drawSignal()): Promise<string | undefined> {
     const mark = `m${++this.#serial}`
-    const length = await this.#record('write', shard, [mark], () => client.write(this.#nameOf(shard), mark))
+    const length = await this.#record('write', shard, [mark], (name) => client.write(name, mark, { signal }))
     return length === undefined ? undefined : mark
   }
 
   read(shard: number, client = this.reader): Promise<string[] | undefined> {
-    return this.#record('read', shard, [], () => client.read(this.#nameOf(shard), null))
+    return this.#record('read', shard, [], (name) => client.read(name, null, { signal: this.#drawSignal() }))
   }
 
-  /** Exports a shard, and imports the result into the unwritten shard `target`, which then joins the load. */
-  async backUp(shard: number, target?: number): Promise<void> {
+  /** Sends `count` writes and reads at once. */
+  send(shard: number, count: number): void {
+    const { random } = this.#run
+    for (let index = 0; index < count; index++) {
+      if (random.chance(this.writeShare)) void this.write(shard)
+      else void this.read(shard, random.chance(0.8) ? this.reader : this.writer)
+    }
+  }
+
+  async export(shard: number, client = this.reader): Promise<Backup | undefined> {
     const pieces: Uint8Array[] = []
     const items: (SnapshotHeader | Uint8Array)[] = []
-    const marks = await this.#record('export', shard, [], async () => {
-      for await (const piece of this.reader.export(this.#nameOf(shard))) pieces.push(piece)
+    const marks = await this.#record('export', shard, [], async (name) => {
+      for await (const piece of client.export(name, { signal: this.#drawSignal() })) pieces.push(piece)
       items.push(...new SnapshotDecoder().push({ bytes: Buffer.concat(pieces), isLast: true }))
       return items.slice(1).map((chunk) => Buffer.from(chunk as Uint8Array).toString())
     })
-    if (target === undefined) return
-    if (marks !== undefined && marks.length > 0) {
-      const [header, ...chunks] = items as [SnapshotHeader, ...Uint8Array[]]
-      const source = this.#run.random.chance(0.5) ? pieces : encodeSnapshot(header, [padding, ...chunks])
-      await this.#record('import', target, marks, async () => {
-        await this.writer.import(this.#nameOf(target), source)
-        return marks.length
-      })
+    return marks && { pieces, header: items[0] as SnapshotHeader, marks }
+  }
+
+  /** @returns the number of its marks */
+  import(shard: number, { pieces, marks }: Backup, client = this.writer): Promise<number | undefined> {
+    return this.#record('import', shard, marks, async (name) => {
+      await client.import(name, pieces, { signal: this.#drawSignal() })
+      return marks.length
+    })
+  }
+
+  /** A backup of several pieces, whose marks no other import has. */
+  variantOf({ header, marks: originals }: Backup): Backup {
+    const marks = originals.map(() => `m${++this.#serial}`)
+    return {
+      header,
+      marks,
+      pieces: encodeSnapshot(header, [padding, ...marks.map((mark) => Buffer.from(mark))]),
     }
-    this.shards.push(target)
   }
 
   async close(): Promise<void> {
@@ -107,47 +154,55 @@ export class Clients {
     await Promise.all(this.#all.map((client) => client.close()))
   }
 
-  #nameOf(partitionId: number) {
-    return { topicName: this.#run.system.topicName, partitionId }
+  #drawSignal(): AbortSignal | undefined {
+    const { system, random } = this.#run
+    if (!random.chance(this.abortShare)) return undefined
+    const caller = new AbortController()
+    system.cluster.clock.setTimer(random() ** 3 * 1_000, () => caller.abort())
+    return caller.signal
   }
 
   async #record<Result extends number | string[]>(
     kind: keyof typeof expected,
     shard: number,
     marks: readonly string[],
-    request: () => Promise<Result>,
+    request: (name: ShardName) => Promise<Result>,
   ): Promise<Result | undefined> {
     const { count, trace } = this.#observer
     const history = this.historyOf(shard)
     const name = `${kind} ${kind === 'write' ? marks[0] : ++this.#serial} of shard ${shard}`
     const operation = history.begin(name, marks)
     trace?.(`${name} begins`)
-    this.pending += 1
+    history.pending += 1
     try {
-      const result = await request()
+      const result = await request(this.#run.system.names[shard]!)
       history.succeed(operation, result)
       count(`${kind}s`)
       trace?.(`${name} ends at ${operation.length}`)
       return result
     } catch (error) {
-      this.#fail(kind, history, operation, error)
+      this.#fail(kind, shard, operation, error)
       return undefined
     } finally {
-      this.pending -= 1
+      history.pending -= 1
     }
   }
 
-  #fail(kind: keyof typeof expected, history: History, operation: Operation, error: unknown): void {
+  #fail(kind: keyof typeof expected, shard: number, operation: Operation, error: unknown): void {
     const { violate, count, trace } = this.#observer
     const { name, marks } = operation
     const code = errorCode(error) ?? ''
     trace?.(`${name} fails with ${code}: ${String(error)}`)
-    if (!expected[kind].test(code)) violate(`${name} fails with ${code}: ${String(error)}`)
-    operation.isRefused = code !== 'SHARD_OUTCOME_UNKNOWN'
-    count(`${kind}s ${operation.isRefused ? 'refused' : 'with an unknown outcome'}`)
+    const isAborted = (error as Error).name === 'AbortError'
+    const isOvertaken = code === 'SHARD_NOT_EMPTY' && this.historyOf(shard).isContested
+    const isDeleted = code === 'SHARD_NOT_FOUND' && this.#run.system.names[shard]!.topicName === secondTopic
+    if (!expected[kind].test(code) && !isAborted && !isDeleted && !isOvertaken)
+      violate(`${name} fails with ${code}: ${String(error)}`)
+    operation.isRefused = code !== 'SHARD_OUTCOME_UNKNOWN' && !isAborted
+    count(`${kind}s ${isAborted ? 'aborted' : operation.isRefused ? 'refused' : 'with an unknown outcome'}`)
     if (kind !== 'write' || operation.isRefused || !this.#run.system.applied.has(marks[0]!)) return
     count('orphaned writes')
-    history.orphan(marks[0]!)
+    this.historyOf(shard).orphan(marks[0]!)
   }
 
   #tick(): void {
@@ -155,11 +210,8 @@ export class Clients {
     const { system, random } = this.#run
     const { clock } = system.cluster
     const shard = random.pick(this.shards)
-    const burst = clock.now() < this.#pausedUntilMs ? 0 : random.pick([1, 1, 2, 4])
-    for (let index = 0; index < burst && this.pending < maxPending; index++) {
-      if (random.chance(this.writeShare)) void this.write(shard)
-      else void this.read(shard, random.chance(0.8) ? this.reader : this.writer)
-    }
+    if (clock.now() >= this.#pausedUntilMs)
+      this.send(shard, Math.min(random.pick([1, 1, 2, 4]), maxPending - this.pending))
     clock.setTimer(random.between(0, maxIntervalMs), () => this.#tick())
   }
 }

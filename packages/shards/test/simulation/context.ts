@@ -15,12 +15,13 @@ export interface Context extends FaultContext<Lists> {
   readonly oldDisks: Map<number, Disk>
 }
 
-/** Ends the faults of processes and links, except that a displaced process keeps running. */
+/** Ends the faults of processes, links and single replicas, except that a displaced process keeps running. */
 export async function repair(context: Context): Promise<void> {
   const { system, machines, clients, slow, profile } = context
   system.cluster.network.heal()
   system.isolated.clear()
   slow.clear()
+  for (const { disturbances } of system.storages.values()) disturbances.repair()
   clients.onlyRead = undefined
   if (profile.minimum === 2) await restoreMinimum(context)
   for (const id of ids) await machines.start(id)

@@ -21,6 +21,8 @@ export interface Operation {
  * the writes, and the check needs no search.
  */
 export class History {
+  /** The operations that have not ended. */
+  pending = 0
   readonly #operations: Operation[] = []
   /** The writes that had changed a replica when their outcome was reported as unknown. */
   readonly #orphans: string[] = []
@@ -41,6 +43,20 @@ export class History {
   /** Linearizability would let it take effect at any later time. Rule 5 does not. */
   orphan(mark: string): void {
     this.#orphans.push(mark)
+  }
+
+  /** Whether more than one write or import has begun. */
+  get isContested(): boolean {
+    return this.#operations.filter(({ marks }) => marks.length > 0).length > 1
+  }
+
+  /** Stands in for the final list of a deleted shard. */
+  get observed(): string[] {
+    const final: string[] = []
+    for (const { marks, length, list = marks } of this.#operations)
+      if (length !== undefined)
+        for (const [index, mark] of list.entries()) final[length - list.length + index] = mark
+    return Array.from(final, (mark: string | undefined, index) => mark ?? `unseen ${index}`)
   }
 
   /** What holds even after a loss. */

@@ -7,6 +7,8 @@ export interface Profile {
   readonly minimum: 1 | 2
   /** It leaves the assumptions, with unclean elections and old disks. Writes may be lost and reads stale, but replicas must converge. */
   readonly mayLose: boolean
+  /** Of the second topic, when it is created. */
+  readonly replicas: number
   readonly controllers: number
   readonly hasBalancer: boolean
   readonly maxCopiesPerFollower: number
@@ -18,6 +20,7 @@ export function drawProfile(random: SeededRandom): Profile {
   return {
     minimum: random.chance(0.1) ? 1 : 2,
     mayLose,
+    replicas: random.chance(0.15) ? 1 : random.pick([2, 2, 3]),
     controllers: random.chance(0.25) ? 3 : 1,
     hasBalancer: random.chance(0.8),
     maxCopiesPerFollower: random.pick([1, 8]),
@@ -28,6 +31,8 @@ export function drawProfile(random: SeededRandom): Profile {
       ...(random.chance(0.6) && { pieceBytes: random.pick([150, 600]) }),
       ...(random.chance(0.3) && { groupBytes: 25 }),
       ...(random.chance(0.2) && { waitingBytes: 30_000 }),
+      ...(random.chance(0.5) && { backups: random.pick([1, 2]) }),
+      ...(random.chance(0.2) && { copies: 2 }),
     },
   }
 }

@@ -4,9 +4,11 @@ const source = (file: string): URL => new URL(`../../src/${file}.ts`, import.met
 const server = source('server/serve-shards')
 const replica = source('replica/replica')
 const round = source('leader/round')
+const queue = source('leader/request-queue')
+const shutdown = source('server/shutdown')
 const copy = source('leader/copy')
 
-/** For each rule of decision 95, the edits that leave it out. */
+/** For each rule of decision 95, and each safeguard around them, the edits that leave it out. */
 export const rules: Readonly<Record<string, readonly Edit[]>> = {
   'rule 1: a term has the broker epoch': [[server, 'server!.broker.brokerEpoch ?? 0', '0']],
   'rule 2: append only after the named position': [
@@ -14,11 +16,7 @@ export const rules: Readonly<Record<string, readonly Edit[]>> = {
     [replica, '!follows || comparePositions(group.position, at) <= 0', 'false'],
   ],
   'rule 2: fill a gap in send': [
-    [
-      round,
-      'await new CatchUp(this.#replica.end(',
-      'throw new Error("a gap"); if (false) new CatchUp(this.#replica.end(',
-    ],
+    [round, 'await new CatchUp(', 'throw new Error("a gap"); if (false) new CatchUp('],
   ],
   'rule 3: followers confirm a read': [
     [
@@ -29,7 +27,7 @@ export const rules: Readonly<Record<string, readonly Edit[]>> = {
   ],
   'rule 3: an unconfirmed read takes a barrier': [[round, '!this.#isConfirmed', 'false']],
   'rule 4: adopt a newer replica': [[copy, 'comparePositions(position, replica.position) > 0', 'false']],
-  'rule 5: the first read stores a version': [[round, 'this.#reads.length > 0 && order > 0', 'false']],
+  'rule 5: the first read stores a version': [[round, 'readCount > 0 && order > 0', 'false']],
   'rule 6: check the followers after an adoption': [[copy, 'this.#onAdoption()', ';']],
   'rule 7: positions only rise': [
     [source('replica/snapshots'), 'order < 0 || (order === 0 && !isInDoubt)', 'false'],
@@ -45,7 +43,30 @@ export const rules: Readonly<Record<string, readonly Edit[]>> = {
       'outcome.reject(error.code === "BROKER_OUTCOME_UNKNOWN" ? outcomeUnknown(error) : unavailable(error))',
     ],
   ],
-  'rule 11: a closing server refuses new requests': [[server, 'closed === undefined ?', 'true ?']],
-  'rule 11: a closing server finishes its requests': [[server, 'await shards.idle()', ';']],
+  'rule 11: a closing server refuses new requests': [[server, 'shutdown?.hasBegun === false ?', 'true ?']],
+  'rule 11: a closing server finishes its requests': [[shutdown, 'shards.idle()', 'Promise.resolve()']],
   'a version contains its group': [[replica, 'isStored ? await', 'false ? await']],
+  'an erased replica is in doubt': [[replica, 'this.stored.forget()', ';']],
+  'a closing server limits its wait': [[shutdown, 'within(clock, maxDrainMs, idle)', 'idle']],
+  'a closing server keeps its lock until the last call': [
+    [server, 'parts.add(await diskAt(options.path))', 'await diskAt(options.path)'],
+    [server, 'parts.add(connections)', 'parts.add(connections); parts.add(disk)'],
+  ],
+  'waiting requests end with the role': [[source('server/assignments'), '!this.#leads(partition)', 'false']],
+  'a group is sized by its time': [[round, 'replica.stored.groupSize.changes', 'Infinity']],
+  'reads yield': [[round, 'nowMs > endMs', 'false']],
+  'a failed group is halved': [[queue, 'Math.ceil(writes.length / 2)', '1']],
+  'departed callers are dropped': [[queue, '!caller.hasLeft()', 'true']],
+  'followed imports have their own places': [
+    [replica, 'copies : followedImports', 'copies : this.#ports.places.backups'],
+  ],
+  'shardCount takes a barrier': [[source('server/locate'), 'barrierMs !== undefined', 'false']],
+  'shardCount drops the routes to a deleted topic': [
+    [source('client/routes'), 'known.shard.topicId === this.#topicIds.get(name.topicName)', 'true'],
+  ],
+  'a failing follower gets a snapshot': [[copy, '!isStorageError(error)', 'true']],
+  'a failed storage acknowledges nothing': [
+    [server, 'calls.failure = isInstance(cause, Error) ? cause : storageFailed(cause)', ';'],
+    [server, '    shutdown?.fail(calls.failure)', 'clock.setTimer(200, () => shutdown?.fail(cause))'],
+  ],
 }

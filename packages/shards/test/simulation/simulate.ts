@@ -12,17 +12,25 @@ import { Machines } from '../../../broker/test/shards/simulation/machines.ts'
 import { Risk } from '../../../broker/test/shards/simulation/risk.ts'
 import { Run } from '../../../broker/test/shards/simulation/run.ts'
 import { TestCluster } from '../../../broker/test/support/cluster.ts'
+import { keyOf } from '../../src/format/keys.ts'
 import { Clients } from './clients.ts'
 import { type Context, ids, repair } from './context.ts'
 import { damages } from './faults/damages.ts'
+import { disks } from './faults/disks.ts'
 import { operations } from './faults/operations.ts'
 import type { Observer } from './observer.ts'
 import { drawProfile } from './profile.ts'
-import { type Scenario, scenarios, write } from './scenarios.ts'
+import { bursts } from './scenarios/bursts.ts'
+import { replication } from './scenarios/replication.ts'
+import { type Scenario, write } from './scenarios/scenario.ts'
+import { storages } from './scenarios/storages.ts'
+import { topics } from './scenarios/topics.ts'
 import { Lists } from './system.ts'
+import { configsOf, replaceTopic } from './topics.ts'
 
-const steps = 16
-const cycle = Object.keys(scenarios).length + 3
+const steps = 18
+const scenarios = { ...replication, ...bursts, ...storages, ...topics }
+const cycle = Object.keys(scenarios).length + 6
 const faults: Faults<Context> = {
   repair,
   repairAgain: repair,
@@ -32,6 +40,7 @@ const faults: Faults<Context> = {
   ...successors,
   ...minimums,
   ...damages,
+  ...disks,
   ...operations,
 }
 
@@ -70,14 +79,12 @@ export async function simulate(
   const someServers = (): number[] => random.shuffled(ids).slice(0, 3)
   for (const id of ids) await system.start(id)
   await cluster.until(() => cluster.brokers.every(({ serving }) => serving))
-  const configs = [
-    { name: 'min.insync.replicas', value: String(profile.minimum) },
-    { name: 'unclean.leader.election.enable', value: String(profile.mayLose) },
-  ]
+  const configs = configsOf(profile)
   const assignments = [0, 1].map((partitionIndex) => ({ partitionIndex, brokerIds: someServers() }))
   await clock.settle(
     system.execute.createTopics({ topics: [{ name: system.topicName, assignments, configs }] }),
   )
+  system.names.push(...[0, 1].map((partitionId) => ({ topicName: system.topicName, partitionId })))
   const clients = new Clients(run, ids, observer)
   const parts = { machines: new Machines(system), risk: new Risk(system), oldDisks: new Map() }
   const context: Context = { run, system, random, clients, slow, someServers, profile, counts, ...parts }
@@ -95,14 +102,14 @@ export async function simulate(
 
 /** Before each line, it prints the partitions that have changed. A timer for that would change the run. */
 function tracer(cluster: TestCluster, print: (line: string) => void): (line: string) => void {
-  const last: string[] = []
+  const last = new Map<string, string>()
   return (line) => {
     const time = cluster.clock.now().toFixed(1).padStart(9)
     for (const row of cluster.active === undefined ? [] : cluster.image.partitions) {
-      const { partitionId, leader, leaderEpoch, replicas, isr, eligibleLeaderReplicas } = row
+      const { leader, leaderEpoch, replicas, isr, eligibleLeaderReplicas } = row
       const state = JSON.stringify({ leader, leaderEpoch, replicas, isr, eligibleLeaderReplicas })
-      if (state !== last[partitionId]) print(`${time} shard ${partitionId} is ${state}`)
-      last[partitionId] = state
+      if (state !== last.get(keyOf(row))) print(`${time} ${keyOf(row)} is ${state}`)
+      last.set(keyOf(row), state)
     }
     print(`${time} ${line}`)
   }
@@ -124,8 +131,10 @@ async function runScenario(
 
 async function injectFaults(context: Context, { count, trace }: Observer): Promise<void> {
   const { run, system, random, machines, clients, risk, profile, oldDisks } = context
-  // A minimum of 1 survives no loss of data.
-  if (profile.minimum === 1) risk.take('minimum', () => false)
+  // A scenario's topic may have one replica, or a list that would make every read costly.
+  if (system.names.length > 2 || random.chance(0.5)) await replaceTopic(context)
+  // Neither a minimum of 1 nor a single replica survives a loss of data.
+  if (profile.minimum === 1 || profile.replicas === 1) risk.take('minimum', () => false)
   // Each seed omits some kinds of faults, so that the others meet more often.
   const kinds = Object.keys(faults).filter(
     (name) => name === 'repair' || (random.chance(0.55) && (profile.minimum === 2 || !(name in minimums))),
@@ -138,9 +147,12 @@ async function injectFaults(context: Context, { count, trace }: Observer): Promi
   Object.assign(system.diskFaults, {
     share: random.pick([0, 0.01, 0.05]),
     syncMs: random.pick([0, 10]),
+    changeMs: random.pick([0, 0, 2, 8]),
+    queryMs: random.pick([0, 0, 5]),
     commitMs: random.pick([0, 100]),
     snapshotMs: random.pick([0, 100]),
   })
+  clients.abortShare = random.pick([0, 0.05, 0.3])
   clients.pause(0)
   for (let step = 0; step < steps; step++) {
     if (step % 6 === 0)
@@ -166,24 +178,30 @@ async function checkRecovery(context: Context): Promise<void> {
   // From here on, no request can hide a difference or repair it.
   clients.pause(Infinity)
   Object.assign(wires, { share: 0, duplicates: 0 })
-  diskFaults.share = 0
+  diskFaults.share = clients.abortShare = 0
   await repair(context)
   await run.until('requests do not end', () => clients.pending === 0 && wires.delayed === 0)
   await run.until('the servers do not return', () =>
     ids.every((id) => system.servers.get(system.machineOf(id)!)?.broker.serving === true),
   )
-  for (const { partitionId, replicas, removingReplicas } of system.partitions)
-    if (replicas.length - removingReplicas.length < 3)
-      await run.settle(system.move(partitionId, someServers()))
+  for (const [shard, { replicas, removingReplicas }] of system.partitions.entries())
+    if (system.names[shard]!.topicName === system.topicName && replicas.length - removingReplicas.length < 3)
+      await run.settle(system.move(shard, someServers()))
   await run.until('the ISRs do not fill', () => system.isHealed)
   await run.until('idle replicas differ', () => system.isHealed && system.isEqual)
+  const isTidy = (id: number): boolean =>
+    system.disks.get(system.machineOf(id)!)!.replicas.size ===
+    system.partitions.filter(({ replicas }) => replicas.includes(id)).length
+  await run.until('a disk keeps a moved or deleted replica', () => ids.every(isTidy))
   // An abandoned transfer expires after a minute.
   const isReleased = (): boolean => ![...system.storages.values()].some((one) => one.hasOpenTransfers)
   assert(await run.within(70_000, isReleased, 500), 'a snapshot or an installation is left open')
-  const client = clients.connect(ids.map((id) => system.machineOf(id)!))
-  for (const { partitionId: shard, leader } of system.partitions) {
-    const final = [...system.stored(leader, shard)!.marks]
+  const machines = ids.map((id) => system.machineOf(id)!)
+  const client = clients.connect(machines, { timeoutMs: 30_000 })
+  for (const shard of system.names.keys()) {
+    // The writes of callers that have given up may still wait, and the read follows them.
     const read = await cluster.clock.settle(clients.read(shard, client))
+    const final = system.stored(system.partitions[shard]!.leader, shard)!.marks
     assert.deepEqual(read, final, `a read of shard ${shard} does not return what its replicas have`)
     const history = clients.historyOf(shard)
     history.checkIntegrity(final)

@@ -1,87 +1,100 @@
-import { type Clock, sleep } from '@quorate/base'
-import type { SeededRandom } from '@quorate/base/testing'
 import type { Chunks } from '../../src/format/snapshot-stream.ts'
 import { decodeVersion } from '../../src/format/version.ts'
 import type { ShardInstallation, ShardReplica, ShardStorage } from '../../src/index.ts'
 import { MemoryStorage, type Stored } from '../support/memory-storage.ts'
-import type { Observer } from './observer.ts'
+import { type DiskPorts, Disturbances } from './disturbances.ts'
 
 type Replica = ShardReplica<string, number, null, string[]>
 
-/** The faults of all disks. */
-export interface DiskFaults {
-  /** About the share of calls that are slow. Half as many throw, before or after their effect. */
-  share: number
-  /** The longest time of an ordinary `apply`. */
-  syncMs: number
-  /** The time of each `commit`. */
-  commitMs: number
-  /** The time of each `snapshot`. */
-  snapshotMs: number
-}
-
-export interface StoragePorts extends Observer {
-  readonly clock: Clock
-  readonly random: SeededRandom
-  readonly faults: DiskFaults
+export interface StoragePorts extends DiskPorts {
   /** A disk has stored these marks. */
   readonly onApplied: (marks: readonly string[]) => void
 }
 
-/** A snapshot has so many chunks that it would otherwise never complete, and a seed has so few removals that none would fail. */
-const weights: Readonly<Record<string, number>> = { chunk: 0.025, remove: 8 }
-
 /** A chunk that an installation discards. It spreads an import over several pieces. */
 export const padding = new Uint8Array(20_000)
 
-/** One process's use of its disk. It injects faults, and checks what the package promises a storage. */
+/** One process's use of its disk. It checks what the package promises a storage. */
 export class SimulatedStorage implements ShardStorage<string, number, null, string[]> {
-  /** A killed process changes nothing any more. */
-  isDead = false
+  readonly disturbances: Disturbances
+  /** The next `apply` fails the disk. */
+  isFailing = false
   /** The open replicas, with their open snapshots and installations. */
   readonly opened = new Map<string, Set<object>>()
-  readonly #memory: MemoryStorage
+  readonly memory: MemoryStorage
   readonly #ports: StoragePorts
   /** The running call of each replica. */
   readonly #running = new Map<string, string>()
+  readonly #failure = Promise.withResolvers<Error>()
+  #isLocked = true
 
   constructor(replicas: Map<string, Stored>, ports: StoragePorts) {
-    this.#memory = Object.assign(new MemoryStorage(), { replicas })
+    this.memory = Object.assign(new MemoryStorage(), { replicas })
+    this.disturbances = new Disturbances(ports)
     this.#ports = ports
+  }
+
+  /** The server's option of that name. */
+  get failed(): Promise<Error> {
+    return this.#failure.promise
   }
 
   get hasOpenTransfers(): boolean {
     return [...this.opened.values()].some(({ size }) => size > 0)
   }
 
+  /** No later change is durable. The storage either says so at once and keeps working in memory, or throws and says so later. */
+  fail(): void {
+    const { clock, random, trace } = this.#ports
+    const { replicas } = this.memory
+    const report = (): void => this.#failure.resolve(new Error('the disk is full'))
+    trace?.('has a failed disk')
+    this.isFailing = false
+    // The open replicas keep the originals, which the next process does not see.
+    for (const [key, stored] of replicas) replicas.set(key, structuredClone(stored))
+    if (random.chance(0.5)) return report()
+    this.disturbances.isBroken = true
+    clock.setTimer(random.between(0, 50), report)
+  }
+
+  /** The server releases the disk's lock, after which another process could use the disk. */
+  unlock(): void {
+    this.#isLocked = false
+    for (const [key, method] of this.#running) this.#ports.violate(`${method} of ${key} outlasts the lock`)
+  }
+
   list() {
-    return this.#call('list', '', () => this.#memory.list())
+    return this.#call('list', '', () => this.memory.list())
   }
 
   remove(key: string) {
     if (this.opened.has(key)) this.#ports.violate(`${key} is removed while it is open`)
-    return this.#call('remove', key, () => this.#memory.remove(key))
+    return this.#call('remove', key, () => this.memory.remove(key))
   }
 
   async open(key: string): Promise<Replica> {
-    const { violate, onApplied, trace } = this.#ports
+    const { violate, onApplied, random, trace } = this.#ports
     if (this.opened.has(key)) violate(`${key} is opened twice`)
-    const replica = await this.#call('open', key, () => this.#memory.open(key))
+    const replica = await this.#call('open', key, () => this.memory.open(key))
     const transfers = new Set<object>()
     this.opened.set(key, transfers)
-    const call = <Result>(method: string, effect: () => Result): Promise<Awaited<Result>> => {
+    const call = <Result>(method: string, effect: () => Result, changes = 0): Promise<Awaited<Result>> => {
       if (this.opened.get(key) !== transfers) violate(`${method} of ${key} follows its close`)
-      return this.#call(method, key, effect)
+      return this.#call(method, key, effect, changes)
+    }
+    const apply: Replica['apply'] = async (changes, version, revision) => {
+      trace?.(`applies [${changes.join()}] to ${key} at ${decodeVersion(version).position.join()}`)
+      onApplied(changes)
+      if (!this.isFailing) return replica.apply(changes, version, revision)
+      this.fail()
+      // The failed write reappears at the restart.
+      if (random.chance(0.5)) await (await this.memory.open(key)).apply(changes, version, revision)
+      throw new Error('ENOSPC')
     }
     return {
       version: () => call('version', () => replica.version()),
       query: () => call('query', () => replica.query(null)),
-      apply: (changes, version, revision) =>
-        call('apply', () => {
-          trace?.(`applies [${changes.join()}] to ${key} at ${decodeVersion(version).position.join()}`)
-          onApplied(changes)
-          return replica.apply(changes, version, revision)
-        }),
+      apply: (changes, ...rest) => call('apply', () => apply(changes, ...rest), changes.length),
       snapshot: async (revision) => {
         const { version, chunks } = await call('snapshot', () => replica.snapshot(revision))
         transfers.add(chunks)
@@ -118,6 +131,7 @@ export class SimulatedStorage implements ShardStorage<string, number, null, stri
         if (transfers.size > 1) violate(`${key} is replaced under an open snapshot`)
         await this.#call('commit', key, () => {
           count('installed snapshots')
+          if (this.disturbances.damaged.delete(key)) count('damaged replicas replaced')
           trace?.(`commits ${key}`)
           return installation.commit()
         })
@@ -130,38 +144,20 @@ export class SimulatedStorage implements ShardStorage<string, number, null, stri
     }
   }
 
-  async #call<Result>(method: string, key: string, effect: () => Result): Promise<Awaited<Result>> {
+  async #call<Result>(
+    method: string,
+    key: string,
+    effect: () => Result,
+    changes = 0,
+  ): Promise<Awaited<Result>> {
     const other = this.#running.get(key)
     if (other !== undefined) this.#ports.violate(`${method} of ${key} overlaps its ${other}`)
+    if (!this.#isLocked) this.#ports.violate(`${method} of ${key} begins without the lock`)
     this.#running.set(key, method)
     try {
-      await this.#disturb(method, 'before')
-      if (this.isDead) throw new Error('the process is dead')
-      const result = await effect()
-      await this.#disturb(method, 'after')
-      return result
+      return await this.disturbances.around(method, key, changes, effect)
     } finally {
       this.#running.delete(key)
     }
-  }
-
-  async #disturb(method: string, when: 'before' | 'after'): Promise<void> {
-    const { clock, random, faults, count, trace } = this.#ports
-    if (this.isDead) return
-    const share = faults.share * (weights[method] ?? 0.5)
-    const usualMs = when === 'before' ? this.#usualMs(method) : 0
-    const delayMs = random.chance(share) ? random.between(0, 300) : usualMs
-    if (delayMs > 0) await sleep(clock, delayMs)
-    if (!random.chance(share / 2)) return
-    count(`storage errors ${when} the effect`)
-    trace?.(`${method} throws ${when} its effect`)
-    throw new Error('I/O error')
-  }
-
-  #usualMs(method: string): number {
-    const { random, faults } = this.#ports
-    if (method === 'apply') return random.between(0, faults.syncMs)
-    if (method === 'commit') return faults.commitMs
-    return method === 'snapshot' ? faults.snapshotMs : 0
   }
 }

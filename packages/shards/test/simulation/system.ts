@@ -4,15 +4,16 @@ import type { BrokerOptions, DiskLabel } from '@quorate/broker'
 import { ShardedSystem } from '../../../broker/test/shards/sharded-system.ts'
 import type { TestCluster } from '../../../broker/test/support/cluster.ts'
 import { keyOf } from '../../src/format/keys.ts'
-import type { ShardService } from '../../src/index.ts'
+import type { ShardName, ShardService } from '../../src/index.ts'
 import { serveOn } from '../../src/server/serve-shards.ts'
 import { change, query, type Stored } from '../support/memory-storage.ts'
+import type { DiskFaults } from './disturbances.ts'
 import type { Observer } from './observer.ts'
 import type { Profile } from './profile.ts'
-import { type DiskFaults, SimulatedStorage } from './storage.ts'
+import { SimulatedStorage } from './storage.ts'
 import { Wires } from './wires.ts'
 
-const maxLagMs = 600
+export const maxLagMs = 600
 
 export interface Disk {
   label?: DiskLabel
@@ -22,8 +23,17 @@ export interface Disk {
 /** Servers of the package, whose shards are lists of marks. */
 export class Lists extends ShardedSystem<ShardService, Disk> {
   readonly topicName = 'lists'
+  /** The shards of all topics. The simulation knows a shard by its index here. */
+  readonly names: ShardName[] = []
   readonly wires: Wires
-  readonly diskFaults: DiskFaults = { share: 0, syncMs: 0, commitMs: 0, snapshotMs: 0 }
+  readonly diskFaults: DiskFaults = {
+    share: 0,
+    syncMs: 0,
+    changeMs: 0,
+    queryMs: 0,
+    commitMs: 0,
+    snapshotMs: 0,
+  }
   /** Of the running processes. */
   readonly storages = new Map<number, SimulatedStorage>()
   /** Every mark that some disk has stored. */
@@ -38,6 +48,23 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     this.#profile = profile
     this.#random = random
     this.#observer = observer
+  }
+
+  /** In the order of `names`. Those of a deleted topic are missing until it is created again. */
+  override get partitions() {
+    return this.names.flatMap((name) => this.partitionOf(name) ?? [])
+  }
+
+  partitionOf({ topicName, partitionId }: ShardName, image = this.cluster.image) {
+    const [topic] = image.topics.where({ name: topicName })
+    return topic && image.partitions.get([topic.topicId, partitionId])
+  }
+
+  override move(shard: number, replicas: number[] | null) {
+    const { topicName: name, partitionId: partitionIndex } = this.names[shard]!
+    return this.execute.alterPartitionReassignments({
+      topics: [{ name, partitions: [{ partitionIndex, replicas }] }],
+    })
   }
 
   /** The replica of a shard on the disk of the server `id`. */
@@ -70,7 +97,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     for (const machine of machines) {
       this.#observer.count('kills')
       this.#observer.trace?.(`machine ${machine} is killed`)
-      this.storages.get(machine)!.isDead = true
+      this.storages.get(machine)!.disturbances.kill()
       this.wires.kill(machine)
       this.cluster.network.kill(this.cluster.process(machine).host)
     }
@@ -128,6 +155,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
         change,
         query,
         storage,
+        failed: storage.failed,
         maxLagMs,
         maxCopiesPerFollower,
         logger: this.#loggerOf(machine),
@@ -139,7 +167,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
           },
         ],
       },
-      async () => ({ label: disk.label, writeLabel, close: async () => undefined }),
+      async () => ({ label: disk.label, writeLabel, close: async () => storage.unlock() }),
       limits,
     )
     const service = await this.cluster.clock.settle(opening)
@@ -154,7 +182,9 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       const { code, err } = fields as { code?: string; err?: unknown }
       trace?.(`machine ${machine} logs: ${message}${err instanceof Error ? ` (${err.message})` : ''}`)
       if (code === 'SHARD_WRITES_OVERWRITTEN') count('warnings of overwritten writes')
-      const isLoss = code === 'SHARD_WRITES_OVERWRITTEN' && !this.#profile.mayLose
+      // An import warns even if it was never acknowledged. The history shows the loss of one that was.
+      const isLoss =
+        code === 'SHARD_WRITES_OVERWRITTEN' && !this.#profile.mayLose && !message.includes('an import')
       const isBug = err instanceof TypeError || errorCode(err) === 'INVARIANT_BROKEN'
       if (isLoss || isBug || code === 'SHARD_STORAGE_MISMATCH')
         violate(`machine ${machine} logs: ${message}${isBug ? ` ${(err as Error).stack}` : ''}`)

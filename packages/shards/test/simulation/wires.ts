@@ -1,4 +1,4 @@
-import { sleep } from '@quorate/base'
+import { type CancelSignal, sleep } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import { type Connection, type OutgoingFrame, type Transport, TransportError } from '@quorate/transport'
 import type { TestCluster } from '../../../broker/test/support/cluster.ts'
@@ -58,7 +58,7 @@ export class Wires {
           signal?.addEventListener('abort', abort, { once: true })
           waiting.add(reject)
           // A request that has left arrives, although its sender has stopped waiting.
-          this.#exchange(connection, from, to, frame).then(resolve, reject)
+          this.#exchange(connection, from, to, frame, signal).then(resolve, reject)
           return promise.finally(() => {
             signal?.removeEventListener('abort', abort)
             waiting.delete(reject)
@@ -74,7 +74,13 @@ export class Wires {
     this.#cluster.network.kill(`wire-${machine}`)
   }
 
-  async #exchange(connection: Connection, from: End, to: number, parts: OutgoingFrame): Promise<Uint8Array> {
+  async #exchange(
+    connection: Connection,
+    from: End,
+    to: number,
+    parts: OutgoingFrame,
+    signal: CancelSignal | undefined,
+  ): Promise<Uint8Array> {
     const frame = Buffer.concat([parts].flat())
     const random = this.#random
     const intercepted = this.intercept(from, to)
@@ -87,7 +93,8 @@ export class Wires {
         .catch(() => undefined)
     }
     await this.#carry(from, to, random.between(0, this.jitterMs))
-    const response = await connection.request(frame)
+    // A cancellation that overtakes its request has no effect.
+    const response = await connection.request(frame, signal?.aborted === false ? { signal } : {})
     await this.#carry(from, to, 0)
     await this.#cluster.frozen.get(from as number)
     return response

@@ -1,3 +1,4 @@
+import { errorCode } from '@quorate/base'
 import type { Faults } from '../../../../broker/test/shards/simulation/faults/fault.ts'
 import { keyOf } from '../../../src/format/keys.ts'
 import { type Context, ids, repair } from '../context.ts'
@@ -10,6 +11,22 @@ export const damages: Faults<Context> = {
     system.disks.get(machine)!.replicas.delete(keyOf(system.partitions[shard]!))
     await run.pass(random.between(0, random.pick([0, 3_000])))
     await machines.start(id)
+  },
+  /** A running server erases one replica, as `suspend` allows. */
+  erase({ run, system, machines, risk }, { id, machine, shard }) {
+    let isOver = false
+    if (!risk.take(id, () => isOver)) return
+    const broker = machines.broker(machine)
+    const partition = system.partitions[shard]!
+    const { memory } = system.storages.get(machine)!
+    const erased = broker.suspend(partition, { hasLostData: true }).then(
+      () => Object.assign(memory.replicas.get(keyOf(partition)) ?? {}, { marks: [], version: undefined }),
+      (error: unknown) => errorCode(error) === 'BROKER_SHARD_BUSY' || Promise.reject(error),
+    )
+    void run.watch(erased).then(() => {
+      broker.resume(partition)
+      isOver = true
+    })
   },
   /** Within the assumptions, no follower lags and no replica is added until the old disk has been repaired. */
   async restoreOldDisk(context, { id, machine }) {

@@ -1,18 +1,40 @@
+import { sleep } from '@quorate/base'
 import type { Faults } from '../../../../broker/test/shards/simulation/faults/fault.ts'
 import { type Context, ids } from '../context.ts'
+import { addShard, replaceTopic } from '../topics.ts'
 
-const maxShards = 4
+const maxShards = 5
+
+/** Imports an export into an unwritten shard, in a race with other imports or with the load, or alone. */
+async function restore({ system, clients, random }: Context, target: number): Promise<void> {
+  const backup = await clients.export(random.pick(clients.shards))
+  const isBesideLoad = random.chance(0.4)
+  if (isBesideLoad) clients.shards.push(target)
+  if (backup !== undefined && backup.marks.length > 0) {
+    const imports = Array.from({ length: random.pick([1, 1, 2, 3]) }, async (_, index) => {
+      await sleep(system.cluster.clock, random.between(0, 100))
+      await clients.import(target, index === 0 && random.chance(0.5) ? backup : clients.variantOf(backup))
+    })
+    if (isBesideLoad)
+      imports.push(sleep(system.cluster.clock, random.between(0, 150)).then(() => clients.send(target, 2)))
+    await Promise.all(imports)
+  }
+  if (!isBesideLoad) clients.shards.push(target)
+}
 
 /** What operators and the controllers do beside the load. */
 export const operations: Faults<Context> = {
-  exportShard: ({ run, clients, random }) => void run.watch(clients.backUp(random.pick(clients.shards))),
-  async importIntoNewShard({ run, system, clients, random, someServers }) {
-    const target = system.partitions.length
-    if (target === maxShards) return
-    const topic = { name: system.topicName, count: target + 1, assignments: [{ brokerIds: someServers() }] }
-    await run.settle(system.execute.createPartitions({ topics: [topic] }))
-    if (system.partitions.length > target) void run.watch(clients.backUp(random.pick(clients.shards), target))
+  /** With small limits, there are more of them than places. */
+  exportShards({ clients, random }) {
+    for (let left = random.pick([1, 1, 5]); left > 0; left--) void clients.export(random.pick(clients.shards))
   },
+  async importIntoNewShard(context) {
+    if (context.system.names.length >= maxShards) return
+    const target = await addShard(context, context.system.topicName, context.someServers())
+    if (target !== undefined) void context.run.watch(restore(context, target))
+  },
+  replaceTopic,
+  burst: ({ clients, random }) => clients.send(random.pick(clients.shards), random.pick([20, 50, 120])),
   async killController({ run, system: { cluster }, random }) {
     const id = cluster.active
     if (id === undefined) return

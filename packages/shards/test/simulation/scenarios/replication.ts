@@ -1,47 +1,16 @@
-/** Situations that random faults seldom reach, and promises that hold only without other faults. Most seeds begin with one of them. */
 import assert from 'node:assert/strict'
 import { sleep } from '@quorate/base'
-import { elect } from '../../../broker/test/shards/simulation/faults/moves.ts'
-import { twinOf } from '../../../broker/test/shards/simulation/machines.ts'
-import { keyOf } from '../../src/format/keys.ts'
-import { type Context, ids } from './context.ts'
-import type { Profile } from './profile.ts'
-
-/** It acts on shard 0, whose replicas are equal and idle. */
-export interface Scenario {
-  /** It overrides what the seed has drawn. */
-  readonly needs?: Partial<Profile>
-  readonly run: (context: Context, leader: number, followers: readonly [number, number]) => Promise<void>
-}
-
-/** Resolves with the result of a request that must succeed, if need be after several timeouts. */
-async function served<Result>(
-  { system }: Context,
-  request: () => Promise<Result | undefined>,
-): Promise<Result> {
-  for (let attempt = 0; attempt < 5; attempt++) {
-    const result = await system.cluster.clock.settle(request())
-    if (result !== undefined) return result
-  }
-  return assert.fail('stall: the shard serves no request')
-}
-
-export async function write(context: Context, count: number, shard = 0): Promise<void> {
-  for (let index = 0; index < count; index++) await served(context, () => context.clients.write(shard))
-}
+import { elect } from '../../../../broker/test/shards/simulation/faults/moves.ts'
+import { twinOf } from '../../../../broker/test/shards/simulation/machines.ts'
+import { keyOf } from '../../../src/format/keys.ts'
+import { type Context, ids } from '../context.ts'
+import { healed, type Scenarios, served, write } from './scenario.ts'
 
 /** The leader applies a write that reaches no follower. Its requests stay lost. */
 async function orphan({ run, system, clients }: Context, leader: number): Promise<void> {
   system.wires.intercept = (from) => (from === leader ? 'lost' : undefined)
   void clients.write(0)
   await run.pass(30)
-}
-
-async function healed({ run, system, machines }: Context): Promise<void> {
-  system.wires.intercept = () => undefined
-  for (const id of ids) await machines.start(id)
-  await run.until('the servers do not return', () => ids.every((id) => machines.isServing(id)))
-  await run.until('the ISRs do not fill', () => system.isHealed)
 }
 
 /** The leader returns alone on an old copy of its disk, and keeps its leader epoch. */
@@ -55,7 +24,8 @@ async function restartAloneOnOldDisk(context: Context, leader: number): Promise<
   await machines.start(leader)
 }
 
-export const scenarios: Readonly<Record<string, Scenario>> = {
+/** Elections, restarts and copies. */
+export const replication: Scenarios = {
   /** The new leader has counted one follower as equal when it adopts the write of the other. */
   idleAdoption: {
     async run(context, leader, [next, third]) {
@@ -157,7 +127,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       system.disks.set(successor, structuredClone(system.disks.get(leader)!))
       await system.start(successor, { id: leader })
       system.cluster.cutOff(leader)
-      const client = clients.connect([successor])
+      // The other servers still name the first process, whose writes would make the clone an outdated disk.
+      const client = clients.connect([successor], { isCutFrom: (machine) => machine !== successor })
       await served(context, () => clients.write(0, client))
       void clients.read(0)
       await run.pass(50)
