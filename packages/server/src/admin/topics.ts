@@ -73,18 +73,29 @@ export async function growTopic(
   }))
 }
 
-/** Warns if a grown topic has a replica on a server of the package `shards`. @throws STORE_NOT_AUTHORIZED without describe on the cluster */
-export async function shardWarnings({ execute }: Controllers, name: string): Promise<readonly string[]> {
+/**
+ * A warning for each of these topics that has a replica on a server of the package `shards`.
+ *
+ * @throws STORE_NOT_AUTHORIZED without describe on the cluster
+ */
+export async function shardWarnings(
+  { execute }: Controllers,
+  names: readonly string[],
+): Promise<readonly string[]> {
+  if (names.length === 0) return []
   // Another node than the leader may not have the new partitions yet.
   const { brokers } = await execute.describeCluster({})
   const servers = brokers
     .filter(({ endPoints }) => endPoints.some((endPoint) => endPoint.name === 'SHARDS'))
     .map(({ brokerId }) => brokerId)
   if (servers.length === 0) return []
-  for await (const page of partitionPages({ read: execute }, [name]))
-    if (page.some(({ replicas }) => replicas.some((id) => servers.includes(id))))
-      return [
-        `${name} has replicas on servers of shards, and growing moves no data: an application that routes by the number of shards no longer finds most keys; route by the previous number`,
-      ]
-  return []
+  const sharded = new Set<string>()
+  for await (const page of partitionPages({ read: execute }, names))
+    for (const { topic, replicas } of page)
+      if (replicas.some((id) => servers.includes(id))) sharded.add(topic)
+  return Array.from(
+    sharded,
+    (name) =>
+      `${name} has replicas on servers of shards, and growing moves no data: an application that routes by the number of shards no longer finds most keys; route by the previous number`,
+  )
 }

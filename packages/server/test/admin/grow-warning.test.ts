@@ -1,4 +1,5 @@
 // Virtual time.
+import { writeFileSync } from 'node:fs'
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { commandNeeds, type Controller, defineController, supportedFeatures } from '@quorate/controller'
@@ -42,6 +43,7 @@ async function openCluster(t: Test, isAllowed: (operation: string) => boolean = 
   }
   return {
     store,
+    address,
     grow: (line: string) => run(['topics', 'grow', ...line.split(' '), '--bootstrap', address]),
   }
 }
@@ -74,5 +76,17 @@ t.test('topics grow needs no right to describe', async (t) => {
     code: 0,
     stdout: 'accounts has 2 partitions\n',
     stderr: '',
+  })
+})
+
+t.test('the plan of topics apply warns before a topic on servers of shards grows', async (t) => {
+  const { address } = await openCluster(t)
+  const file = `${t.testdirName}/topics.yaml`
+  const resource = (name: string) =>
+    `apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: { name: ${name} }\nspec: { partitions: 2 }\n`
+  writeFileSync(file, ['accounts', 'orders'].map(resource).join('---\n'))
+  t.match(await run(['topics', 'apply', file, '--dry-run', '--bootstrap', address]), {
+    code: 2,
+    stderr: warning,
   })
 })

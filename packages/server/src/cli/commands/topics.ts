@@ -86,8 +86,7 @@ export function addTopicCommands(program: Command, terminal: Terminal): void {
           growTopic(client, name, partitions),
         {
           view: (grown) => linesOf(grown, ({ name, partitions }) => `${name} has ${partitions} partitions`),
-          // Growing needs no right to describe, and a failed check says nothing to the users of Kafka's brokers.
-          remains: (client, name: string) => shardWarnings(client, name).catch(() => []),
+          remains: (client, name: string) => growthWarnings(client, [name]),
         },
       ),
     )
@@ -120,7 +119,9 @@ async function apply(
   await withClient(options, terminal, async (client) => {
     const plan = await planApply(client, file, { prune, reassign }, report)
     if (!json) for (const line of planLines(plan, file)) terminal.print(line)
-    for (const warning of topicWarnings(file.topics)) terminal.warn?.(warning)
+    const grown = plan.change.filter(({ partitions }) => partitions !== undefined).map(({ name }) => name)
+    for (const warning of [...topicWarnings(file.topics), ...(await growthWarnings(client, grown))])
+      terminal.warn?.(warning)
     if (!dryRun && !isDone(plan)) {
       await carryOut(client, plan, report)
       if (!json) terminal.print('done')
@@ -129,6 +130,11 @@ async function apply(
     failIfImpossible(plan)
     if (dryRun && !isDone(plan)) throw new Ending(2)
   })
+}
+
+/** Growing needs no right to describe, and a failed check says nothing to the users of Kafka's brokers. */
+function growthWarnings(...topics: Parameters<typeof shardWarnings>): Promise<readonly string[]> {
+  return shardWarnings(...topics).catch(() => [])
 }
 
 /** One line for each that was not refused. */
