@@ -127,3 +127,12 @@ t.test('a burst of failing writes beside readers takes no round trip for each', 
   clearInterval(readers)
   t.ok(calls < 375, `${calls} calls`)
 })
+
+t.test('a burst on many shards of a synchronous storage does not stop the heartbeats', async (t) => {
+  const cluster = await Cluster.open(t, { assignments: times(24, () => [11, 12]), server: defaultLag })
+  await cluster.healed()
+  for (const id of [11, 12])
+    cluster.disk(id).hook = (call, _, changes) => call === 'apply' && block(4 * changes!.length)
+  const calls = times(960, (index) => cluster.client.write({ ...shard, partitionId: index % 24 }, 'm'))
+  t.strictSame([await outcomesOf(calls), cluster.warnings], [{ ok: 960 }, []])
+})

@@ -156,9 +156,9 @@ t.test('a client that reaches only its leader does not wait for the other server
   t.equal(await write, 'ok')
 })
 
-t.test('an empty server at a learned address does not keep a client from a rebuilt cluster', async (t) => {
+t.test('an empty server at a given address does not keep a client from a rebuilt cluster', async (t) => {
   const { staging, connect, replaceAll } = await open(t)
-  const client = connect({ servers: ['server-12:1'] })
+  const client = connect()
   await client.write(shard, 'a')
   await replaceAll()
   await staging.stop(13)

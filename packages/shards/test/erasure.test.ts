@@ -56,3 +56,14 @@ t.test('suspend with hasLostData waits for the chunk of an export, and ends that
   await next
   await t.rejects(pieces.next(), { code: 'SHARD_TRANSFER_LOST' })
 })
+
+t.test('a replica whose server has died in the middle of its erasure is copied', async (t) => {
+  const cluster = await Cluster.open(t)
+  await cluster.write(2)
+  await cluster.servers.get(13)!.service.broker.suspend(cluster.partition, { hasLostData: true })
+  cluster.stored(13)!.marks = []
+  await cluster.kill(13)
+  await cluster.start(13)
+  await cluster.healed()
+  t.strictSame(cluster.contents(), Array(3).fill('w0 w1'))
+})

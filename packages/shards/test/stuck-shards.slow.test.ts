@@ -144,3 +144,41 @@ t.test('a closing server finishes the waiting writes of a shard that cannot serv
   await cluster.stop(11)
   t.strictSame(await writes, { ok: 100 })
 })
+
+t.test(
+  'a closing server finishes a slow write, moves its other shards first, and leads again after its restart',
+  async (t) => {
+    const { cluster } = await open(t, 2)
+    cluster.disk(11).hook = (call, key) => call === 'apply' && key.endsWith('-0') && sleep(7_000)
+    const slow = codeOf(cluster.client.write(shard, 'a'))
+    await sleep(100)
+    const closed = cluster.stop(11)
+    t.ok((await msOf(() => cluster.client.write(shardOf(1), 'b'))) < 2_500)
+    await closed
+    t.equal(await slow, 'ok')
+    cluster.disk(11).hook = () => undefined
+    await cluster.start(11)
+    await cluster.healed()
+    await cluster.lead(11)
+    t.strictSame(cluster.contents(1), Array(3).fill('first b'))
+  },
+)
+
+t.test('a closing leader does not hand a shard to the follower that hangs in its write', async (t) => {
+  const { cluster, hang } = await open(t, 2)
+  hang('apply', 1, 12)
+  const write = codeOf(cluster.client.write(shard, 'a'))
+  await sleep(700)
+  await cluster.stop(11)
+  t.strictSame([await write, cluster.partition.leader], ['ok', 13])
+})
+
+t.test('a hung follower that is elected resigns', async (t) => {
+  const { cluster, hang } = await open(t, 1)
+  hang('apply', 1, 12)
+  void codeOf(cluster.client.write(shard, 'a'))
+  await sleep(700)
+  await cluster.lead(12)
+  await sleep(40_000)
+  t.equal(await codeOf(cluster.client.write(shard, 'b')), 'ok')
+})

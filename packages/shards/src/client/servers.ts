@@ -194,11 +194,12 @@ export class Servers {
 
   /** @param replies - from every known address */
   #moveIfReplaced(replies: readonly Reply[], question: Question): void {
-    // A refusal that names no cluster may be from this one. At a learned address, a refused login or an empty server is a stranger.
+    // A server of 0.12 and a refused login name no cluster, so they may be of this one. An empty server is of none.
     const mayBeOwn = (reply: Reply): boolean => {
       const code = errorCode(reply.error)
-      if (this.#isForeign(reply) || !(reply.error instanceof RpcError) || code === 'RPC_TIMEOUT') return false
-      return this.#isGiven(reply) || (code === 'SHARD_UNAVAILABLE' && reply.membership?.clusterId !== '')
+      if (reply.membership !== undefined) return reply.membership.clusterId === this.#clusterId
+      if (!(reply.error instanceof RpcError) || code === 'RPC_TIMEOUT') return false
+      return code === 'SHARD_UNAVAILABLE' || this.#isGiven(reply)
     }
     const [other, ...more] = this.#foreignIds(replies)
     if (other === undefined || more.length > 0 || replies.some(mayBeOwn)) return

@@ -27,14 +27,15 @@ export interface Link {
 export async function locally<Result>(
   { replica, signal }: Link,
   { clock }: ReplicaPorts,
+  maxWaitMs: number,
   task: () => Promise<Result>,
 ): Promise<Result> {
   const running = replica.locked(() => {
     signal.throwIfAborted()
     return task()
   })
-  const result = await within(clock, maxLocalMs, running, late)
-  if (result === late) throw new Error(`a call of the leader's storage has not ended within ${maxLocalMs} ms`)
+  const result = await within(clock, maxWaitMs, running, late)
+  if (result === late) throw new Error(`a call of the leader's storage has not ended within ${maxWaitMs} ms`)
   return result
 }
 
@@ -49,7 +50,7 @@ export class CatchUp {
   constructor(link: Link, sink: 'follower' | 'leader', at: Position, ports: ReplicaPorts) {
     const here: ReplicaEnd = (name, request) => {
       const askedMs = ports.clock.now()
-      return locally(link, ports, () => {
+      return locally(link, ports, maxLocalMs, () => {
         this.#pace.excuse(ports.clock.now() - askedMs)
         return link.replica.step(name, request)
       })

@@ -46,7 +46,8 @@ export class Copies {
     const { position, isInDoubt } = await link.there('state', {})
     using _pin = replica.stored.history.pin()
     try {
-      await locally(link, this.#ports, () => replica.trust())
+      // No work is lost yet, and a leader whose copies all fail resigns.
+      await locally(link, this.#ports, this.#ports.maxLagMs, () => replica.trust())
       if (comparePositions(position, replica.position) > 0)
         await this.#adoptions.run(() => this.#adopt(link, position, follower))
       const catchUp = new CatchUp(link, 'follower', position, this.#ports)

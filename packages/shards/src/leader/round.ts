@@ -7,6 +7,7 @@ import { compareTerms, isSame, type Position, type Term } from '../format/positi
 import { nextGroup, type Version } from '../format/version.ts'
 import type { Limits } from '../limits.ts'
 import type { Replica } from '../replica/replica.ts'
+import { maxTurnMs } from '../replica/turns.ts'
 import { CatchUp } from './catch-up.ts'
 import { type LeaderPorts, outcomeUnknown, unavailable } from './leader-ports.ts'
 import type { RequestQueue, Response, Waiting, WaitingWrite } from './request-queue.ts'
@@ -15,8 +16,6 @@ import type { RequestQueue, Response, Waiting, WaitingWrite } from './request-qu
 const minReadsMs = 100
 /** With distant followers or a slow sync, the reads get this many times the rest of a round, so that they keep their rate. */
 const readsPerOverhead = 8
-/** A synchronous storage stops the whole server for this long, and for one more query. */
-const maxTurnMs = 20
 
 /** One round of a leader: it applies the waiting changes, runs the waiting reads, and sends one request to each follower. */
 export class Round {
@@ -103,7 +102,7 @@ export class Round {
 
   async #store(group: Version): Promise<void> {
     const { stored } = this.#replica
-    const results = await stored.apply([group]).catch((error: unknown) => {
+    const results = await stored.apply([group], 'leader').catch((error: unknown) => {
       if (!stored.isInDoubt && !this.#isAbandoned)
         this.#queue.groupFailed(this.#writes.splice(0), error as Error)
       throw error
@@ -133,6 +132,7 @@ export class Round {
       const request = this.#queue.nextRead(nowMs)
       if (request === undefined) continue
       this.#reads.push(request)
+      // A query that awaits only promises never lets the event loop turn, and does not count as synchronous.
       if (nowMs - turnMs > maxTurnMs) {
         await afterOthers()
         turnMs = clock.now()

@@ -1,4 +1,3 @@
-import { afterOthers } from '@quorate/base'
 import { Serial } from '@quorate/broker/internal'
 import { ShardError } from '../errors.ts'
 import { comparePositions, isSame, type Position } from '../format/position.ts'
@@ -117,13 +116,12 @@ export class Replica implements Steps {
         run.length > 0 &&
         (run[0]!.revision !== group.revision || changes > this.stored.groupSize.changes)
       ) {
-        await this.stored.apply(run.splice(0))
+        await this.stored.apply(run.splice(0), 'follower')
         changes = group.changes.length
-        await afterOthers()
       }
       run.push(group)
     }
-    if (run.length > 0) await this.stored.apply(run)
+    if (run.length > 0) await this.stored.apply(run, 'follower')
     return this.position
   }
 

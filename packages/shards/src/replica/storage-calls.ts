@@ -2,6 +2,7 @@ import type { Cancel, Clock } from '@quorate/base'
 import { errorMessage } from '@quorate/broker/internal'
 import { ShardError } from '../errors.ts'
 import type { ShardMetrics } from '../metrics.ts'
+import { Turns } from './turns.ts'
 
 /** `snapshot` and `install` include their chunks, and `return` ends a snapshot's iterator. */
 export type StorageMethod =
@@ -49,6 +50,7 @@ export class StorageCalls {
   /** The application has declared that its storage has failed. */
   failure: Error | undefined
   readonly #ports: CallPorts
+  readonly #turns: Turns
   /** The earliest due first. They share one timer, which costs a request less than one of its own. */
   readonly #running = new Set<Running>()
   readonly #held = new Set<string>()
@@ -59,6 +61,7 @@ export class StorageCalls {
 
   constructor(ports: CallPorts) {
     this.#ports = ports
+    this.#turns = new Turns(ports.clock)
   }
 
   /** Whether a call of this replica has run for `maxLagMs`, and still does. */
@@ -67,7 +70,16 @@ export class StorageCalls {
   }
 
   /** @throws SHARD_STORAGE_FAILED, which it also reports if the storage has thrown */
-  async run<Result>(method: StorageMethod, key: string, action: () => Result): Promise<Awaited<Result>> {
+  run<Result>(
+    method: StorageMethod,
+    key: string,
+    action: () => Result,
+    isUrgent = method === 'version',
+  ): Promise<Awaited<Result>> {
+    return this.#turns.run(() => this.#call(method, key, action), isUrgent)
+  }
+
+  async #call<Result>(method: StorageMethod, key: string, action: () => Result): Promise<Awaited<Result>> {
     const { clock, maxLagMs, metrics, report } = this.#ports
     if (this.failure !== undefined && !cleanups.has(method)) throw storageFailed(this.failure)
     const running: Running = { key, method, dueMs: clock.now() + maxLagMs }

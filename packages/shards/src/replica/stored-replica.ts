@@ -72,19 +72,24 @@ export class StoredReplica {
    * @returns what `apply` has returned
    * @throws SHARD_REVISION_UNSUPPORTED, SHARD_STORAGE_FAILED; see `isInDoubt`
    */
-  async apply(groups: readonly Version[]): Promise<unknown> {
+  async apply(groups: readonly Version[], role: 'follower' | 'leader'): Promise<unknown> {
     const group = groups.at(-1)!
     this.checkRevision(group.stateRevision)
     // A group without changes is no reason to refuse a leader with a newer revision.
     const revision = Math.min(group.revision, this.#ports.maxRevision)
     const changes = Object.freeze(groups.flatMap((each) => each.changes).map(unpackValue))
     const { clock } = this.#ports
-    const results = await this.change('apply', group, async () => {
-      const startMs = clock.now()
-      const returned = await this.data.apply(changes, group.bytes.slice(), revision)
-      this.groupSize.record(changes.length, clock.now() - startMs)
-      return returned
-    })
+    const results = await this.change(
+      'apply',
+      group,
+      async () => {
+        const startMs = clock.now()
+        const returned = await this.data.apply(changes, group.bytes.slice(), revision)
+        this.groupSize.record(changes.length, clock.now() - startMs)
+        return returned
+      },
+      role === 'follower',
+    )
     for (const each of groups) this.history.add(each)
     this.#ports.metrics.add('shard_groups', groups.length)
     return results
@@ -95,13 +100,16 @@ export class StoredReplica {
     method: 'apply' | 'commit',
     head: Head,
     action: () => Result,
+    isUrgent = false,
   ): Promise<Awaited<Result>> {
-    const result = await this.call(method, action).catch(async (error: unknown) => {
-      // A storage that has declared its failure cannot say what it has stored, and that declaration may still be a pending promise job.
-      await afterOthers()
-      if ((await this.#hasStored(this.head)) !== true) this.#doubt()
-      throw error
-    })
+    const result = await this.#ports.calls
+      .run(method, head.key, action, isUrgent)
+      .catch(async (error: unknown) => {
+        // A storage that has declared its failure cannot say what it has stored, and that declaration may still be a pending promise job.
+        await afterOthers()
+        if ((await this.#hasStored(this.head)) !== true) this.#doubt()
+        throw error
+      })
     // A storage that forgets its version would work until a restart, and then make different replicas look equal.
     const hasStored = (method === 'apply' && this.#keepsVersions) || (await this.#hasStored(head))
     if (hasStored === false) {

@@ -1,5 +1,6 @@
 import type { Logger } from '@quorate/base'
 import type { Broker, DeltaPublisher, LocalChanges, LocalPartition } from '@quorate/broker'
+import { OfflineDirectory } from '@quorate/controller'
 import { emptyOf } from '@quorate/controller/internal'
 import type { ShardErrorCode } from '../errors.ts'
 import { keyOf } from '../format/keys.ts'
@@ -46,7 +47,10 @@ export class Assignments implements DeltaPublisher {
     this.#shards.remove(leaving)
     const isLost = (one: LocalPartition): boolean =>
       !this.#shards.get(one) && !this.#countsAsEmpty(one, image)
-    if (!this.#hasStarted) await this.#replaceLost(assigned.filter(isLost), signal)
+    if (!this.#hasStarted) {
+      await Promise.all(assigned.map((one) => this.#disownIfGivenUp(one)))
+      await this.#replaceLost(assigned.filter(isLost), signal)
+    }
     this.#hasStarted = true
     await this.#shards.open(assigned, signal)
     for (const partition of assigned) {
@@ -55,6 +59,12 @@ export class Assignments implements DeltaPublisher {
       else if (!this.#leads(partition)) this.#shards.get(partition)?.abandon(deposed)
       this.#yieldIfUnwritten(partition, image)
     }
+  }
+
+  /** The last process has suspended it with `hasLostData`, and may have died before it had erased everything. */
+  async #disownIfGivenUp(partition: LocalPartition): Promise<void> {
+    if (partition.directories[partition.replicas.indexOf(this.#broker().id)] === OfflineDirectory.damaged)
+      await this.#shards.get(partition)?.replica.disown()
   }
 
   /** Once `open` has created a replica, nothing on this disk shows that it was lost. So the controller must know first. */

@@ -31,9 +31,9 @@ export interface ShardService extends AsyncDisposable {
   /** For `ready`, `failed`, `suspend` and the rest of the life cycle. Close the service, and not the broker. */
   readonly broker: Broker
   /**
-   * Refuses new requests, moves the leaderships away, and closes the replicas. Running requests get 2 s to finish, or up to `maxLagMs`
-   * while no other shard waits to move; a write that takes longer has an unknown outcome. With `controlled: false` it waits for
-   * neither. It always waits for the storage's running calls, and holds the disk's lock until they have ended. Idempotent.
+   * Refuses new requests, moves the leaderships away, and closes the replicas. A shard's running requests get `maxLagMs` and 2 s to
+   * finish, and delay the other shards by at most those 2 s. A write that takes longer has an unknown outcome. With `controlled: false`
+   * it waits for neither. It always waits for the storage's running calls, and holds the disk's lock until they have ended. Idempotent.
    *
    * @throws SHARD_STORAGE_FAILED if a replica's `close` throws, after everything else is closed
    */
@@ -198,7 +198,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
         partitionOf(name)!.isr.length > Number(configByTopic(store.image, 'min.insync.replicas')(topic.name))
       )
     }
-    shutdown = new Shutdown({ ...hosted, listener, shards, parts, canMove, maxLagMs, clock, logger })
+    shutdown = new Shutdown({ ...hosted, listener, shards, calls, parts, canMove, maxLagMs, clock, logger })
     if (calls.failure !== undefined) shutdown.fail(calls.failure)
     warnIfLessSecured(options, logger)
     const close: ShardService['close'] = ({ controlled = true } = {}) => shutdown!.close(controlled)

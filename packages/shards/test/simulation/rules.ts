@@ -44,10 +44,10 @@ export const rules: Readonly<Record<string, readonly Edit[]>> = {
     ],
   ],
   'rule 11: a closing server refuses new requests': [[server, 'shutdown?.hasBegun === false ?', 'true ?']],
-  'rule 11: a closing server finishes its requests': [[shutdown, 'shards.idle()', 'Promise.resolve()']],
+  'rule 11: a closing server finishes its requests': [[shutdown, 'await shard.idle()', ';']],
   'a version contains its group': [[replica, 'isStored ? await', 'false ? await']],
   'an erased replica is in doubt': [[replica, 'this.stored.forget()', ';']],
-  'a closing server limits its wait': [[shutdown, 'within(clock, maxDrainMs, idle)', 'idle']],
+  'a closing server limits its wait': [[shutdown, 'within(clock, maxDrainMs, idle, late)', 'idle']],
   'a closing server keeps its lock until the last call': [
     [server, 'parts.add(await diskAt(options.path))', 'await diskAt(options.path)'],
     [server, 'parts.add(connections)', 'parts.add(connections); parts.add(disk)'],
