@@ -15,4 +15,4 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: 'The storage of {{ $value }} replicas on {{ $labels.instance }} keeps throwing. The log has the error. Free or replace the disk, or stop the server.'
+          summary: 'The storage of {{ $value }} replicas on {{ $labels.instance }} keeps throwing. The log has the error. Unless a client repeats a bad change or query, free or replace the disk, or stop the server.'

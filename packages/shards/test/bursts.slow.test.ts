@@ -108,7 +108,7 @@ t.test('a loaded shard recovers from a burst whose callers have left', async (t)
   await cluster.write(1)
   cluster.disk(11).hook = (call) => call === 'query' && sleep(10)
   const read = () => codeOf(cluster.client.read(shard, null, { signal: timeoutOf(2_000) }))
-  times(1_000, read)
+  void Promise.all(times(1_000, read))
   const steady = []
   for (let count = 0; count < 1_200; count++) {
     steady.push(read())
@@ -135,4 +135,17 @@ t.test('a burst on many shards of a synchronous storage does not stop the heartb
     cluster.disk(id).hook = (call, _, changes) => call === 'apply' && block(4 * changes!.length)
   const calls = times(960, (index) => cluster.client.write({ ...shard, partitionId: index % 24 }, 'm'))
   t.strictSame([await outcomesOf(calls), cluster.warnings], [{ ok: 960 }, []])
+})
+
+t.test('a server keeps its session through a series of long synchronous calls', async (t) => {
+  const cluster = await Cluster.open(t, {
+    ids: [11],
+    assignments: times(20, () => [11]),
+    minimum: 1,
+    server: { maxLagMs: 30_000 },
+  })
+  await cluster.healed()
+  cluster.disk(11).hook = (call) => call === 'apply' && block(600)
+  const calls = times(20, (partitionId) => cluster.client.write({ ...shard, partitionId }, 'm'))
+  t.strictSame([await outcomesOf(calls), cluster.warnings], [{ ok: 20 }, []])
 })

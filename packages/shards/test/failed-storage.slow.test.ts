@@ -71,7 +71,7 @@ t.test(
 t.test('a write whose group has thrown is unknown if the failure is declared before its retry', async (t) => {
   const { cluster, fail } = await open(t)
   cluster.disk(11).hook = async (call, _, changes) => {
-    if (call !== 'apply' || changes!.includes('first')) return void (await sleep(20))
+    if (call !== 'apply' || changes!.includes('first')) return sleep(20)
     if (changes!.length === 1) fail(cause)
     throw cause
   }

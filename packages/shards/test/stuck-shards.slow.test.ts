@@ -11,7 +11,7 @@ const shardOf = (partitionId: number) => ({ ...shard, partitionId })
 async function open(t: Test, shards: number, server = {}) {
   const { promise, resolve: release } = Promise.withResolvers<void>()
   const cluster = await Cluster.open(t, {
-    assignments: Array(shards).fill(all),
+    assignments: Array.from({ length: shards }, () => all),
     server: { ...defaultLag, ...server },
   })
   // Teardowns run in reverse.

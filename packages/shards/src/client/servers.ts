@@ -53,7 +53,7 @@ export class Servers {
   #turn: number
   #clusterId: string | undefined
   #firstClusterId: string | undefined
-  #search: Promise<unknown> | undefined
+  #isSearching = false
   #cancelReturn: Cancel | undefined
   #hasWarnedOfRelease = false
   #isClosed = false
@@ -99,10 +99,11 @@ export class Servers {
       const answer = await this.#askAll(rest, question, replies)
       if (answer !== undefined) return answerOf(answer)
       if (this.#clusterId === clusterId) this.#moveIfReplaced(replies, question)
-    } else {
+    } else if (!this.#isSearching) {
       // They may be silent for this client, so the next attempt does not wait for them.
       const rest = this.#known.slice(this.#usual.length)
-      this.#search ??= this.#askAll(rest, question, []).finally(() => (this.#search = undefined))
+      this.#isSearching = true
+      void this.#askAll(rest, question, []).finally(() => (this.#isSearching = false))
     }
     throw error
   }

@@ -67,7 +67,7 @@ export class Transfers<Request extends { readonly stream: string; readonly index
     if (entry?.transfer === undefined || entry.index !== index - 1)
       throw new ShardError(
         'SHARD_TRANSFER_LOST',
-        'the transfer has expired, or its leader has changed; start it again',
+        'the transfer has expired, its leader has changed, or another import has replaced it; start it again',
       )
     entry.cancelExpiry?.()
     try {

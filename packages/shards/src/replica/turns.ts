@@ -2,6 +2,9 @@ import { afterOthers, type Clock } from '@quorate/base'
 
 /** A synchronous storage stops the whole server for this long, and for one more call. */
 export const maxTurnMs = 20
+/** A heartbeat takes several turns and a round trip. So after a turn this long, the storage rests for a share of it. */
+const longMs = 100
+const restShare = 1 / 20
 
 /**
  * Lets the event loop turn between the synchronous calls of a server's replicas. A burst on many shards would otherwise run all their
@@ -30,7 +33,8 @@ export class Turns {
     const startMs = this.#clock.now()
     const result = call()
     this.#blockedMs += this.#clock.now() - startMs
-    if (this.#blockedMs >= maxTurnMs) void afterOthers().then(() => this.#nextTurn())
+    if (this.#blockedMs >= longMs) this.#clock.setTimer(restShare * this.#blockedMs, () => this.#nextTurn())
+    else if (this.#blockedMs >= maxTurnMs) void afterOthers().then(() => this.#nextTurn())
     return result
   }
 

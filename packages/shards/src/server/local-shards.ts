@@ -41,6 +41,13 @@ export class LocalShards {
     return this.#shards.get(keyOf(partition))
   }
 
+  /** The application can resume a replica that is suspended because it is not open yet. @throws SHARD_UNAVAILABLE */
+  opened(partition: PartitionName): Shard {
+    const shard = this.get(partition)
+    if (shard === undefined) throw new ShardError('SHARD_UNAVAILABLE', 'the replica is not open yet')
+    return shard
+  }
+
   /**
    * Opens and checks every stored replica. It runs before the registration, after which the controller would trust this disk.
    *

@@ -41,7 +41,7 @@ export function followerHandlers(
         if (copied !== undefined && calls.isHeld(keyOf(copied)))
           throw new ShardError('SHARD_BUSY', "a call of the follower's storage holds the replica")
         const response = await open.accept(request.token, (partition) => {
-          const { replica } = shards.get(partition)!
+          const { replica } = shards.opened(partition)
           return replica.locked(() => replica.step(name as StepName, request))
         })
         if (calls.failure !== undefined) throw storageFailed(calls.failure)

@@ -186,7 +186,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
           new Assignments(shards, () => server!.broker, leads, logger),
           ...(others.publishers ?? []),
         ],
-        copy: (follower, pauseWrites) => shards.get(follower)!.copies.copy(follower, pauseWrites),
+        copy: (follower, pauseWrites) => shards.opened(follower).copies.copy(follower, pauseWrites),
       },
       { disown: (partition) => shards.get(partition)?.replica.disown() },
     )
