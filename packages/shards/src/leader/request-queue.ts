@@ -77,14 +77,21 @@ export class RequestQueue {
 
   /** @throws SHARD_BUSY */
   addWrite(change: Uint8Array, caller: Caller): Promise<Response> {
-    const write = Object.assign(this.#waiting(caller), { change, maxGroup: Infinity })
+    const write = {
+      caller,
+      outcome: this.#newOutcome(),
+      sinceMs: this.#ports.clock.now(),
+      bytes: 0,
+      change,
+      maxGroup: Infinity,
+    }
     this.#writes.push(write)
     return this.#admit(write, change.length)
   }
 
   /** @throws SHARD_BUSY */
   addRead(read: WaitingRead['read'], queryBytes: number, caller: Caller): Promise<Response> {
-    const waiting = Object.assign(this.#waiting(caller), { read })
+    const waiting = { caller, outcome: this.#newOutcome(), sinceMs: this.#ports.clock.now(), bytes: 0, read }
     this.#reads.push(waiting)
     return this.#admit(waiting, queryBytes)
   }
@@ -150,9 +157,9 @@ export class RequestQueue {
     for (const { outcome } of this.#reads.splice(0)) outcome.reject(error)
   }
 
-  #waiting(caller: Caller): Waiting {
+  #newOutcome(): Waiting['outcome'] {
     if (this.isFull) throw new ShardError('SHARD_BUSY', 'too many requests are waiting')
-    return { caller, outcome: Promise.withResolvers(), sinceMs: this.#ports.clock.now(), bytes: 0 }
+    return Promise.withResolvers()
   }
 
   #admit(waiting: Waiting, bytes: number): Promise<Response> {

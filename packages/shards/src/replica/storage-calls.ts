@@ -32,6 +32,8 @@ interface Running {
   readonly key: string
   readonly method: StorageMethod
   dueMs: number
+  /** Its place in the list of running calls. */
+  index: number
 }
 
 /** The errors of one method of one replica, without a success between them. */
@@ -51,8 +53,8 @@ export class StorageCalls {
   failure: Error | undefined
   readonly #ports: CallPorts
   readonly #turns: Turns
-  /** The earliest due first. They share one timer, which costs a request less than one of its own. */
-  readonly #running = new Set<Running>()
+  /** They share one timer, and a list, which cost a query less than a timer of its own or a set. */
+  readonly #running: Running[] = []
   readonly #held = new Set<string>()
   readonly #streaks = new Map<string, Map<StorageMethod, Streak>>()
   readonly #failing = new Set<string>()
@@ -76,19 +78,24 @@ export class StorageCalls {
     action: () => Result,
     isUrgent = method === 'version',
   ): Promise<Awaited<Result>> {
-    return this.#turns.run(() => this.#call(method, key, action), isUrgent)
+    return this.#turns.run((startMs) => this.#call(method, key, action, startMs), isUrgent)
   }
 
-  async #call<Result>(method: StorageMethod, key: string, action: () => Result): Promise<Awaited<Result>> {
+  async #call<Result>(
+    method: StorageMethod,
+    key: string,
+    action: () => Result,
+    startMs: number,
+  ): Promise<Awaited<Result>> {
     const { clock, maxLagMs, metrics, report } = this.#ports
     if (this.failure !== undefined && !cleanups.has(method)) throw storageFailed(this.failure)
-    const running: Running = { key, method, dueMs: clock.now() + maxLagMs }
-    this.#running.add(running)
+    const running: Running = { key, method, dueMs: startMs + maxLagMs, index: this.#running.length }
+    this.#running.push(running)
     this.#cancelWatch ??= clock.setTimer(maxLagMs, () => this.#watch())
     try {
       const result = await action()
       // A full or damaged disk passes the first steps of each transfer.
-      if (method !== 'install' && method !== 'snapshot') this.succeeded(method, key)
+      if (this.#streaks.size > 0 && method !== 'install' && method !== 'snapshot') this.succeeded(method, key)
       return result
     } catch (cause) {
       const message = `${method}${key && ` of ${key}`} has thrown: ${errorMessage(cause)}`
@@ -98,8 +105,9 @@ export class StorageCalls {
       this.#failed(method, key)
       throw error
     } finally {
-      this.#running.delete(running)
-      if (this.#held.delete(key)) metrics.set('shard_held_replicas', this.#held.size)
+      const last = this.#running.pop()!
+      if (last !== running) this.#running[(last.index = running.index)] = last
+      if (this.#held.size > 0 && this.#held.delete(key)) metrics.set('shard_held_replicas', this.#held.size)
     }
   }
 
@@ -123,16 +131,16 @@ export class StorageCalls {
   #watch(): void {
     const { clock, maxLagMs, metrics, onHeld } = this.#ports
     const nowMs = clock.now()
+    let nextMs = Infinity
     for (const running of this.#running) {
-      if (running.dueMs > nowMs) break
-      running.dueMs = nowMs + maxLagMs
-      this.#running.delete(running)
-      this.#running.add(running)
-      if (!this.#held.has(running.key)) metrics.set('shard_held_replicas', this.#held.add(running.key).size)
-      onHeld(running.key, running.method)
+      if (running.dueMs <= nowMs) {
+        running.dueMs = nowMs + maxLagMs
+        if (!this.#held.has(running.key)) metrics.set('shard_held_replicas', this.#held.add(running.key).size)
+        onHeld(running.key, running.method)
+      }
+      nextMs = Math.min(nextMs, running.dueMs)
     }
-    const [next] = this.#running
-    this.#cancelWatch = next && clock.setTimer(next.dueMs - nowMs, () => this.#watch())
+    this.#cancelWatch = nextMs === Infinity ? undefined : clock.setTimer(nextMs - nowMs, () => this.#watch())
   }
 
   #failed(method: StorageMethod, key: string): void {

@@ -22,16 +22,16 @@ export class Turns {
   }
 
   /** @param isUrgent - a leader waits for it, and would evict this follower. Its own clients merely wait */
-  run<Result>(call: () => Promise<Result>, isUrgent: boolean): Promise<Result> {
+  run<Result>(call: (startMs: number) => Promise<Result>, isUrgent: boolean): Promise<Result> {
     if (this.#blockedMs < maxTurnMs) return this.#timed(call)
     return new Promise((resolve) =>
       (isUrgent ? this.#urgent : this.#others).push(() => resolve(this.#timed(call))),
     )
   }
 
-  #timed<Result>(call: () => Promise<Result>): Promise<Result> {
+  #timed<Result>(call: (startMs: number) => Promise<Result>): Promise<Result> {
     const startMs = this.#clock.now()
-    const result = call()
+    const result = call(startMs)
     this.#blockedMs += this.#clock.now() - startMs
     if (this.#blockedMs >= longMs) this.#clock.setTimer(restShare * this.#blockedMs, () => this.#nextTurn())
     else if (this.#blockedMs >= maxTurnMs) void afterOthers().then(() => this.#nextTurn())

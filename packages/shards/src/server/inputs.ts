@@ -37,7 +37,7 @@ export function parsedInput(
 /** The schema's own `safeParse` drops the promise of an asynchronous refinement, whose rejection would then end the process. */
 function safeParse(schema: z.ZodType, value: unknown): z.ZodSafeParseResult<unknown> {
   // The option needs only `safeParse`, which a schema of zod 3 has too.
-  if (!(schema instanceof z.core.$ZodType)) return (schema as z.ZodType).safeParse(value)
+  if (!('_zod' in schema)) return (schema as z.ZodType).safeParse(value)
   const result = schema._zod.run({ value, issues: [] }, {})
   if (isInstance(result, Promise)) {
     // The caller gets an error whatever its outcome.
