@@ -25,4 +25,6 @@ await using server = await serveShards({
 await server.broker.ready()
 console.log(`server ${id} runs`)
 const failed = server.broker.failed.then((error) => Promise.reject(error))
-await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT'), failed])
+// Closing waits for every call of the storage, and one may hang.
+const limitExit = (): void => void setTimeout(() => process.exit(1), 30_000).unref()
+await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT'), failed]).finally(limitExit)
