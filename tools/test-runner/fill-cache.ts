@@ -23,6 +23,9 @@ export async function fillCache(
     cwd,
     env,
     stdio: ['pipe', 'ignore', 'ignore'],
+    // `process.exit` can deadlock with a compiler thread of V8 that waits for a garbage collection.
+    timeout: 60_000,
+    killSignal: 'SIGKILL',
   })
   const kill = (): void => void child.kill('SIGKILL')
   signal.addEventListener('abort', kill)
