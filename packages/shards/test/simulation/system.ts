@@ -4,7 +4,7 @@ import type { BrokerOptions, DiskLabel } from '@quorate/broker'
 import { ShardedSystem } from '../../../broker/test/shards/sharded-system.ts'
 import type { TestCluster } from '../../../broker/test/support/cluster.ts'
 import { keyOf } from '../../src/format/keys.ts'
-import type { ShardName, ShardService } from '../../src/index.ts'
+import { compareVersions, type ShardName, type ShardService } from '../../src/index.ts'
 import { serveOn } from '../../src/server/serve-shards.ts'
 import { change, query, type Stored } from '../support/memory-storage.ts'
 import type { DiskFaults } from './disturbances.ts'
@@ -77,7 +77,10 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     return this.partitions.every(({ replicas }, shard) => {
       const states = replicas.map((id) => this.stored(id, shard))
       if (states.includes(undefined)) return false
-      return new Set(states.map((state) => `${state!.version?.join()} ${state!.marks.join()}`)).size === 1
+      // The snapshot of a leader that has stored nothing has a version, which equals none.
+      const bytesOf = (version?: Uint8Array) =>
+        compareVersions(version, undefined) === 0 ? '' : version!.join()
+      return new Set(states.map((state) => `${bytesOf(state!.version)} ${state!.marks.join()}`)).size === 1
     })
   }
 
