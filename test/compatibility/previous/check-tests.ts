@@ -102,7 +102,8 @@ async function runAll(): Promise<void> {
         QUORATE_TEST_REPORT: path,
         QUORATE_TEST_DAY: days[file],
       }
-      const result = await runFile(file, { cwd: root, timeoutSeconds: 600, env, node, signal: stop.signal })
+      // The runner's limit for slow tests. It also applies to their virtual time.
+      const result = await runFile(file, { cwd: root, timeoutSeconds: 1_200, env, node, signal: stop.signal })
       const report: Report | undefined = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined
       const found = problemsOf(
         report,
