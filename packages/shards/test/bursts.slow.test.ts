@@ -44,11 +44,29 @@ t.test('a fast storage takes thousands of changes in one round trip', async (t) 
 t.test('a storage with a slow sync gets whole bursts, also after single writes', async (t) => {
   const { cluster, groups } = await open(t, { syncMs: 200 })
   await writes(cluster, 3_000)
-  t.ok(groups.length <= 4, groups.join())
+  t.ok(groups.length <= 3, groups.join())
   await cluster.write(20)
   groups.length = 0
   await writes(cluster, 3_000)
   t.ok(groups.length <= 2, groups.join())
+})
+
+t.test('shards that wait for one disk get at most one more round for their first burst', async (t) => {
+  const cluster = await Cluster.open(t, {
+    assignments: times(100, () => [11]),
+    minimum: 1,
+    server: defaultLag,
+  })
+  await cluster.healed()
+  let [disk, calls] = [Promise.resolve(), 0]
+  cluster.disk(11).hook = (call) => call === 'apply' && (calls++, (disk = disk.then(() => sleep(20))))
+  for (const most of [300, 210]) {
+    calls = 0
+    await Promise.all(
+      times(5_000, (index) => cluster.client.write({ ...shard, partitionId: index % 100 }, 'm')),
+    )
+    t.ok(calls <= most, `${calls} calls`)
+  }
 })
 
 t.test('one passing error of apply costs a burst a few rounds', async (t) => {

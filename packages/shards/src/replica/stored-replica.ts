@@ -7,6 +7,7 @@ import type { ShardMetrics } from '../metrics.ts'
 import type { ShardReplica } from '../storage.ts'
 import { GroupSize } from './group-size.ts'
 import { History, type RecentGroups } from './recent-groups.ts'
+import type { Stopwatch } from './stopwatch.ts'
 import type { StorageCalls, StorageMethod } from './storage-calls.ts'
 
 /** What all replicas of a server share. */
@@ -14,6 +15,7 @@ export interface StoragePorts {
   readonly maxRevision: number
   readonly maxLagMs: number
   readonly calls: StorageCalls
+  readonly stopwatch: Stopwatch
   readonly recentGroups: RecentGroups
   readonly clock: Clock
   readonly metrics: Required<ShardMetrics>
@@ -78,15 +80,15 @@ export class StoredReplica {
     // A group without changes is no reason to refuse a leader with a newer revision.
     const revision = Math.min(group.revision, this.#ports.maxRevision)
     const changes = Object.freeze(groups.flatMap((each) => each.changes).map(unpackValue))
-    const { clock } = this.#ports
     const results = await this.change(
       'apply',
       group,
       async () => {
-        const startMs = clock.now()
-        const returned = await this.data.apply(changes, group.bytes.slice(), revision)
-        this.groupSize.record(changes.length, clock.now() - startMs)
-        return returned
+        const timed = await this.#ports.stopwatch.time(changes.length, () =>
+          this.data.apply(changes, group.bytes.slice(), revision),
+        )
+        this.groupSize.record(changes.length, timed)
+        return timed.result
       },
       role === 'follower',
     )

@@ -12,6 +12,7 @@ import type { LeaderPorts } from '../leader/leader-ports.ts'
 import { type Limits, limitsOf } from '../limits.ts'
 import { Connections } from '../protocol/connections.ts'
 import { RecentGroups } from '../replica/recent-groups.ts'
+import { Stopwatch } from '../replica/stopwatch.ts'
 import { StorageCalls, storageFailed } from '../replica/storage-calls.ts'
 import { Places } from '../replica/transfers.ts'
 import { Assignments } from './assignments.ts'
@@ -123,6 +124,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
     logger,
     metrics,
     report,
+    stopwatch: new Stopwatch(clock),
     recentGroups: new RecentGroups(limits, (bytes) => metrics.set('shard_recent_bytes', bytes)),
     places: {
       copies: new Places(limits.copies),
