@@ -22,6 +22,13 @@ async function restore({ system, clients, random }: Context, target: number): Pr
   if (!isBesideLoad) clients.shards.push(target)
 }
 
+/** It counts as pending also between its requests, or the seed could end before its last import begins. */
+function beginRestore(context: Context, target: number): void {
+  const history = context.clients.historyOf(target)
+  history.pending += 1
+  void context.run.watch(restore(context, target)).then(() => (history.pending -= 1))
+}
+
 /** What operators and the controllers do beside the load. */
 export const operations: Faults<Context> = {
   /** With small limits, there are more of them than places. */
@@ -31,7 +38,7 @@ export const operations: Faults<Context> = {
   async importIntoNewShard(context) {
     if (context.system.names.length >= maxShards) return
     const target = await addShard(context, context.system.topicName, context.someServers())
-    if (target !== undefined) void context.run.watch(restore(context, target))
+    if (target !== undefined) beginRestore(context, target)
   },
   replaceTopic,
   burst: ({ clients, random }) => clients.send(random.pick(clients.shards), random.pick([20, 50, 120])),
