@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { silentLogger as logger, sleep, systemClock } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
+import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { decodeEntry, encodeEntry } from '../../src/backends/shared/entry-codec.ts'
 import { connectStore, openStore, type SharedLog, sharedOrdering } from '../../src/index.ts'
@@ -87,6 +88,34 @@ t.test('a node that takes over for itself holds back no other node and no client
   await client.execute.put({ id: 1, text: '' })
   t.ok(performance.now() - startMs < 200, `${performance.now() - startMs} ms`)
 })
+
+for (const kind of ['onBehalfOf', 'execute'])
+  t.test(`steady calls of ${kind} in one process do not starve the client of another`, async (t) => {
+    const network = memoryNetwork({ latencyMs: 10 })
+    const open = (options = {}) =>
+      openStore(sizable, { log: sharedOrdering(logOf(t.name, 2)), logger, ...options })
+    await using _serving = await open({
+      clientListeners: [{ listen: 'node', transport: network.transport('node') }],
+    })
+    await using busy = await open()
+    await using client = connectStore(sizable, {
+      peers: ['node'],
+      transport: network.transport('client'),
+      logger,
+    })
+    const { execute } =
+      kind === 'execute' ? busy : busy.onBehalfOf({ principal: 'User:ann', remoteAddress: '' })
+    const own: Promise<unknown>[] = []
+    const timer = setInterval(() => own.push(execute.put({ id: 0, text: '' })), 20)
+    const startMs = performance.now()
+    try {
+      for (const id of range(12)) await client.execute.put({ id, text: '' })
+    } finally {
+      clearInterval(timer)
+      await Promise.all(own)
+    }
+    t.ok(performance.now() - startMs < 12 * 150, `${performance.now() - startMs} ms`)
+  })
 
 t.test('the entry of such a takeover has the bytes of its fixture', async (t) => {
   const fixture = readFileSync(new URL('../fixtures/takeover-2/entry', import.meta.url))

@@ -5,10 +5,10 @@ import type { Leader } from './entry-codec.ts'
 const maxTurnMs = 250
 
 /**
- * The time between a takeover for a client and the new leader's next entry, in which no other node takes over for a client.
+ * The time between a takeover for a client and the new leader's next entry, in which no other node takes over for a command.
  *
  * A command is valid in one term only, so a client must send it again to the node that has taken over for it. Without this
- * wait, the clients of two nodes could keep deposing each other's leader before either has returned.
+ * wait, the commands of another node could keep deposing that leader before the client has returned.
  */
 export class ClientTurn {
   readonly #clock: Clock

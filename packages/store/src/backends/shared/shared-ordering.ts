@@ -284,7 +284,7 @@ class SharedOrdering implements Ordering {
     } catch (error) {
       // A node that has a command and cannot reach the leader takes over.
       const isAway = isUnreachable(error) && !this.#proof.isBlocked
-      const yields = request[0] === messageType.audit || (isForClient && this.#turn.isRunning)
+      const yields = request[0] === messageType.audit || this.#turn.isRunning
       if (reader.leader === leader && isAway && !yields) {
         this.#claimsForClient ||= isForClient
         this.#claim()
