@@ -11,6 +11,8 @@ export class ReadTurns {
   readonly #reads: () => number
   readonly #clock: Pick<Clock, 'now'>
   readonly #waiting: { readonly place: number; readonly resume: () => void }[] = []
+  /** The calls before this index have been resumed in the present turn. */
+  #head = 0
   #places = 0
   #spentMs = 0
   #isScheduled = false
@@ -45,7 +47,7 @@ export class ReadTurns {
 
   /** Calls `resume` in a later turn, in the order of the places. A call that has waited for something else thus stays ahead of later ones. */
   later(resume: () => void, place: number = this.nextPlace()): void {
-    let low = 0
+    let low = this.#head
     let high = this.#waiting.length
     while (low < high) {
       const middle = (low + high) >>> 1
@@ -57,7 +59,7 @@ export class ReadTurns {
 
   /** Resumes all calls now, because the index is about to close. */
   flush(): void {
-    for (const { resume } of this.#waiting.splice(0)) {
+    for (const { resume } of this.#waiting.splice(this.#head)) {
       this.#spentMs = 0
       resume()
     }
@@ -69,7 +71,10 @@ export class ReadTurns {
     void afterOthers().then(() => {
       this.#isScheduled = false
       this.#spentMs = 0
-      while (this.#waiting.length > 0 && !this.isSpent) this.#waiting.shift()!.resume()
+      // `shift` copies a long array, which would make a burst quadratic.
+      while (this.#head < this.#waiting.length && !this.isSpent) this.#waiting[this.#head++]!.resume()
+      this.#waiting.splice(0, this.#head)
+      this.#head = 0
     })
   }
 }
