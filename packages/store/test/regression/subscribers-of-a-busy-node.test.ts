@@ -36,19 +36,8 @@ async function setUp(t: Test, size = clients) {
   return { node, subscribeAll: (count: number) => Promise.all(range(size).map(() => subscribe(count))) }
 }
 
-t.test('clients that have caught up share no limit on the new events of a turn', async (t) => {
-  const { node, subscribeAll } = await setUp(t)
-  const received = subscribeAll(1 + 2_048)
-  await sleep(systemClock, 1_000)
-  await node.execute.say({ count: 2_048, bytes: 0 })
-  const turns = await turnsOf(received, 0)
-  t.ok(turns < 3 * clients, `${turns} turns for ${4 * clients} full pages`)
-})
-
-t.test('a large write to very many clients that have caught up does not fill one turn', async (t) => {
-  const { node, subscribeAll } = await setUp(t, 80)
-  const received = subscribeAll(1 + 500)
-  await sleep(systemClock, 1_000)
+/** The most events that the node reads in one turn of the event loop, from now on. */
+function watchTurns(t: Test): { readonly most: number } {
   const search: EventIndex['search'] = Reflect.get(EventIndex.prototype, 'search')
   const events = { inTurn: 0, most: 0 }
   t.capture(EventIndex.prototype, 'search', function (this: EventIndex, ...query: Parameters<typeof search>) {
@@ -57,7 +46,35 @@ t.test('a large write to very many clients that have caught up does not fill one
     events.most = Math.max(events.most, (events.inTurn += found.events.length))
     return found
   })
-  await node.execute.say({ count: 500, bytes: 0 })
+  return events
+}
+
+t.test('clients that steady writes have left behind share no limit on the events of a turn', async (t) => {
+  const { node, subscribeAll } = await setUp(t)
+  const received = subscribeAll(1 + 12 * 1_024)
+  await sleep(systemClock, 1_000)
+  for (const _ of range(12)) await node.execute.say({ count: 1_024, bytes: 0 })
+  const turns = await turnsOf(received, 0)
+  t.ok(turns < 12 * clients, `${turns} turns for ${24 * clients} full pages`)
+})
+
+for (const count of [2_000, 10_000])
+  t.test(`one commit of ${count} events reaches its subscribers in short turns`, async (t) => {
+    const { node, subscribeAll } = await setUp(t)
+    const received = subscribeAll(1 + count)
+    await sleep(systemClock, 1_000)
+    const events = watchTurns(t)
+    await node.execute.say({ count, bytes: 0 })
+    await received
+    t.ok(events.most <= 1_024, `${events.most} events in one turn`)
+  })
+
+t.test('very many clients that steady writes have left behind do not fill one turn', async (t) => {
+  const { node, subscribeAll } = await setUp(t, 50)
+  const received = subscribeAll(1 + 1_024)
+  await sleep(systemClock, 1_000)
+  const events = watchTurns(t)
+  for (const _ of range(6)) await node.execute.say({ count: 1_024, bytes: 0 })
   await received
   t.ok(events.most < 18_000, `${events.most} events in one turn`)
 })

@@ -10,6 +10,8 @@ const workPerMs = workPerTurn / 2
 const maxWorkPerTurn = 8 * workPerTurn
 /** Beyond this in one turn, readers of new events wait like those of a backlog. A thousand of them could otherwise depose a leader. */
 const maxNewWorkPerTurn = 32 * workPerTurn
+/** Readers of new events skip the shared pace once they are this many records behind, apart from one larger commit. */
+const maxPacedLag = 4_096
 const turnsPerMeasurement = 8
 const bytesPerWork = 2_048
 /** What a reader counts when its connection has room again. Its page is read later, and all others would wake in vain. */
@@ -36,10 +38,13 @@ export class ReadPace {
   #newWork = 0
   /** The node's offset at the group's first read. */
   #firstOffset: number | undefined
+  /** The node's offset at the newest read of any group, and the last step between two reads that exceeded {@link maxPacedLag}. */
+  #offset = Infinity
+  #burst = { from: 0, to: 0 }
 
   /**
    * @param isFull - whether the pages that were read must be taken first. Call {@link resume} when they were
-   * @param outer - paces this group's backlog together with that of others
+   * @param outer - paces this group together with others
    * @param clock - lets the readers work for as long as a turn without them takes, so that a busy process does not starve them
    */
   constructor(
@@ -55,18 +60,24 @@ export class ReadPace {
   }
 
   /**
-   * Whether a read after the offset `after` is of events that are older than this group. Only those share the outer pace: writes
-   * have no limit, so under that one, enough readers of new events would fall behind forever.
+   * Whether a read after the offset `after` shares the outer pace. Writes have no limit, so under that pace, enough readers of new
+   * events would fall behind forever. They skip it once the writes have left them behind, which one large commit does not show.
    */
-  isBacklog(after: number, offset: number): boolean {
-    return after < (this.#firstOffset ??= offset)
+  isPaced(after: number, offset: number): boolean {
+    const outer = this.#outer
+    if (outer === undefined) return true
+    if (offset - outer.#offset > maxPacedLag) outer.#burst = { from: outer.#offset, to: offset }
+    outer.#offset = offset
+    const { from, to } = outer.#burst
+    const lag = offset - after - Math.max(0, to - Math.max(from, after))
+    return after < (this.#firstOffset ??= offset) || lag <= maxPacedLag
   }
 
   /** Waits for the reader's turn, and for room on its connection, if it must. Unless that fails, the reader then calls {@link leave}. */
-  enter(path?: ReturnPath, isBacklog: boolean = true): Promise<void> | undefined {
+  enter(path?: ReturnPath, isPaced: boolean = true): Promise<void> | undefined {
     const turn = this.#enter()
     if (this.#outer !== undefined)
-      return turn?.then(() => this.#enterOuter(isBacklog)) ?? this.#enterOuter(isBacklog)
+      return turn?.then(() => this.#enterOuter(isPaced)) ?? this.#enterOuter(isPaced)
     return path !== undefined && (turn !== undefined || path.gate.isBlocked)
       ? this.#withRoom(turn, path)
       : turn
@@ -82,8 +93,8 @@ export class ReadPace {
     }
   }
 
-  #enterOuter(isBacklog: boolean): Promise<void> | undefined {
-    if (this.#hasOuterTurn || (!isBacklog && this.#outer!.#newWork < maxNewWorkPerTurn)) return undefined
+  #enterOuter(isPaced: boolean): Promise<void> | undefined {
+    if (this.#hasOuterTurn || (!isPaced && this.#outer!.#newWork < maxNewWorkPerTurn)) return undefined
     this.#hasOuterTurn = true
     return this.#outer!.enter()
   }
