@@ -25,7 +25,9 @@ export class CopyRoom {
     if (this.#freeBytes === undefined) return undefined
     const usableBytes = Math.ceil(this.#ownBytes + this.#freeBytes)
     if (!Number.isSafeInteger(usableBytes)) return undefined
-    const spareBytes = Math.ceil(this.#freeBytes - this.#admittedBytes - keptShare * usableBytes)
+    // A disk that is always nearly full, or that grows on demand, would otherwise never get a copy.
+    const keptBytes = Math.min(keptShare * usableBytes, this.#freeBytes / 2)
+    const spareBytes = Math.ceil(this.#freeBytes - this.#admittedBytes - keptBytes)
     return { usableBytes, spareBytes }
   }
 

@@ -62,6 +62,28 @@ t.test('a copy pauses with a tenth free, holds up no producer, and resumes when 
   t.same([cluster.partition.replicas, rooms.keys(cluster.image)], [[11, 13], []])
 })
 
+t.test('a small copy fits a disk that is always nearly full', async (t) => {
+  const cluster = await filled(t, sharedDisk({ roomBytes: 10_900_000 }))
+  const topics = [{ name: 't', count: 2, assignments: [{ brokerIds: [11, 13] }] }]
+  await cluster.clock.settle(cluster.execute.createPartitions({ topics }))
+  await cluster.clock.advance(100)
+  for (let count = 0; count < 20; count++) ok(await cluster.append([record.repeat(50)], { partitionId: 1 }))
+  await cluster.clock.advance(3_000)
+  await drain(cluster, 3_000)
+  t.same(new Set(cluster.partition.replicas), new Set([11, 13]))
+})
+
+t.test('copies take at most half of the free space of a disk that is nearly full', async (t) => {
+  const room = new CopyRoom()
+  room.counted(10_200)
+  room.measuring()({ totalBytes: 11_000, freeBytes: 800, isFull: false })
+  t.equal(room.room?.spareBytes, 400)
+  room.admitted(400)
+  room.written(400)
+  room.measuring()({ totalBytes: 11_000, freeBytes: 400, isFull: false })
+  t.equal(room.room?.spareBytes, 0)
+})
+
 t.test('a paused copy is cancelled when the replica that it replaces may stay', async (t) => {
   const cluster = await filled(t, memoryPartitionStorage({ maxBytes: 200_000 }))
   await drain(cluster, 3_000)
