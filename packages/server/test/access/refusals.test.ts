@@ -288,7 +288,7 @@ const reference = [
     '| A backup | clusterAction on the cluster |',
     '| A purge, and changing the members | alter on the cluster |',
   ].join('\n'),
-  "A follower's client listener passes a `members` call to the leader as its own, so that node needs the permission too. If it lacks it, the client tries its other addresses,\nand fails with `STORE_NOT_AUTHORIZED` after `commandTimeoutMs` if none of them serves it.",
+  "A follower's client listener passes a `members` call to the leader as its own, so that node needs the permission too. If it lacks it, the client tries its other addresses,\nand fails with `STORE_NOT_AUTHORIZED` as soon as all have refused it, or after `commandTimeoutMs` if some do not respond.",
   "On PostgreSQL and etcd, the backend's option `listen` knows no callers. With an `authorization`, it serves reads as `User:ANONYMOUS`, but it runs every command and tells its status, so [secure it with `transport`](../security-service.md#on-postgresql-and-etcd).",
   '## Following topics',
   '[`followTopics`](../../packages/server/README.md#follow-topics-from-a-client) needs describe on each named topic, for every change. It selects partitions by topic ID, which needs describe on that topic or on the cluster. No ACL covers the ID of a deleted topic, so the audit log can have one refusal for each client that followed it. A cluster refuses every other read of rows, even to a super user.',

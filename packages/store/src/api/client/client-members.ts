@@ -14,7 +14,9 @@ export interface ClientMembersOptions {
   readonly timeoutMs: number
   /** Aborts when the client is closed. Pending calls reject with its reason. */
   readonly signal: AbortSignal
-  readonly leader: Pick<LeaderRoute, 'address' | 'search' | 'whileWaiting'>
+  readonly leader: Pick<LeaderRoute, 'address' | 'namedBy' | 'search' | 'whileWaiting'>
+  /** The nodes that the client tries. */
+  readonly places: readonly Address[]
   /** @throws if no response arrived */
   readonly send: (address: Address, request: Uint8Array) => Promise<Uint8Array>
 }
@@ -24,28 +26,30 @@ export type ClientMembers = Omit<Members, 'join' | 'view'>
 
 /** Sends membership requests from a client to the leader. */
 export function clientMembers(options: ClientMembersOptions): ClientMembers {
-  const { leader } = options
-  const ask = async (request: MembersRequest, send: ClientMembersOptions['send']): Promise<MembersReply> => {
-    options.signal.throwIfAborted()
-    const { address } = leader
-    const reply: MembersReply =
-      address === undefined ? { elsewhere: true } : await exchange(request, (bytes) => send(address, bytes))
-    if ('elsewhere' in reply) leader.search()
-    return reply
-  }
+  const { leader, places, signal } = options
   const asked = async (request: MembersRequest): Promise<unknown> => {
+    /** The nodes that may not pass the request on to the leader. */
+    const refusing = new Set<Address | undefined>()
     let refusal: Error | undefined
-    const send: ClientMembersOptions['send'] = (address, bytes) =>
-      options.send(address, bytes).catch((error: unknown) => {
-        if (isRelayRefusal(error)) refusal = error
-        throw error
-      })
+    const ask = async (sent: MembersRequest): Promise<MembersReply> => {
+      signal.throwIfAborted()
+      const { address, namedBy } = leader
+      const send = (bytes: Uint8Array): Promise<Uint8Array> =>
+        options.send(address!, bytes).catch((error: unknown) => {
+          if (!isRelayRefusal(error)) throw error
+          refusal = error
+          refusing.add(namedBy)
+          throw error
+        })
+      const reply: MembersReply = address === undefined ? { elsewhere: true } : await exchange(sent, send)
+      if (refusal !== undefined && places.every((place) => refusing.has(place))) throw notAuthorized(refusal)
+      if ('elsewhere' in reply) leader.search()
+      return reply
+    }
     try {
-      return await leader.whileWaiting(
-        requestFromLeader({ ...options, ask: (sent) => ask(sent, send) }, request),
-      )
+      return await leader.whileWaiting(requestFromLeader({ ...options, ask }, request))
     } catch (error) {
-      // There is a leader, but this client reaches only nodes that may not ask it.
+      // There is a leader, but the only nodes that respond to this client may not ask it.
       throw refusal !== undefined && errorCode(error) === 'STORE_NO_LEADER' ? notAuthorized(refusal) : error
     }
   }

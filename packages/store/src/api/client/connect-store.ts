@@ -115,7 +115,14 @@ export function connectStore<D extends Definition>(
     purge: ({ signal } = {}) => awaitPurge(leader, pauses, signal),
     view: reads.view,
     status: reads.status,
-    members: clientMembers({ clock, timeoutMs, signal: closed, leader, send: nodes.askOwn }),
+    members: clientMembers({
+      clock,
+      timeoutMs,
+      signal: closed,
+      leader,
+      places: nodes.places,
+      send: nodes.askOwn,
+    }),
     close,
     [Symbol.asyncDispose]: close,
   }

@@ -14,10 +14,17 @@ export interface LeaderFinderOptions<Place> {
   /** @returns the leader that the node there knows, if any @throws if it does not respond */
   readonly ask: (place: Place) => Promise<KnownLeader | undefined>
   /**
+   * @param place - the node that has named the leader
    * @param isLate - the response came after the next node was due to be asked
    * @param showsLoss - the node has not responded to the previous question, so frames were lost
    */
-  readonly onFound: (leader: KnownLeader, isLate: boolean, showsLoss: boolean, askedMs: number) => void
+  readonly onFound: (
+    leader: KnownLeader,
+    place: Place,
+    isLate: boolean,
+    showsLoss: boolean,
+    askedMs: number,
+  ) => void
 }
 
 /** Milliseconds between two questions: nodes need a while to notice that a leader is gone. */
@@ -63,11 +70,16 @@ export class LeaderFinder<Place> {
     const { places, clock, ask, onFound, isNeeded, isUnlisted } = this.#options
     const { signal } = this.#closed
     const isOver = (): boolean => signal.aborted || this.#current !== search
-    const take = (leader: KnownLeader | undefined, askedMs: number, showsLoss: boolean): void => {
+    const take = (
+      leader: KnownLeader | undefined,
+      place: Place,
+      askedMs: number,
+      showsLoss: boolean,
+    ): void => {
       if (leader === undefined || isOver()) return
       this.#current = undefined
       if (!leader.takesOver) this.#takeoverTerm = 0
-      onFound(leader, clock.now() - askedMs >= answerTimeoutMs, showsLoss, askedMs)
+      onFound(leader, place, clock.now() - askedMs >= answerTimeoutMs, showsLoss, askedMs)
     }
     for (let turns = 0; !isOver(); turns++) {
       if (turns >= places.length && !isNeeded()) return void (this.#current = undefined)
@@ -93,6 +105,7 @@ export class LeaderFinder<Place> {
         (leader) =>
           take(
             this.#prefers(leader) || hasAskedAll ? leader : undefined,
+            place,
             askedMs,
             previous?.isPending === true,
           ),

@@ -24,6 +24,8 @@ export interface LeaderRouteOptions {
 
 /** Carries a client's commands to the leader. It searches for one only while a call needs it. */
 export class LeaderRoute {
+  /** The node that has last named {@link address}. A client listener names itself, but maybe by another address. */
+  namedBy: Address | undefined
   readonly #options: LeaderRouteOptions
   readonly #resends: Resends
   readonly #finder: LeaderFinder<Address>
@@ -106,7 +108,8 @@ export class LeaderRoute {
     return facts.length === 0 ? undefined : { text: facts.join('; '), cause: failure?.error }
   }
 
-  #found(found: KnownLeader, isLate: boolean, showsLoss: boolean, askedMs: number): void {
+  #found(found: KnownLeader, place: Address, isLate: boolean, showsLoss: boolean, askedMs: number): void {
+    this.namedBy = place
     const leader = this.#leader
     // Each client listener names its own address. Every call moves there, or new calls would overtake those in flight.
     if (

@@ -90,10 +90,20 @@ t.test(
     denied.add(`User:${id} describe`)
     t.teardown(() => denied.delete(`User:${id} describe`))
     await using ann = connectStore(definition, { ...as('ann'), peers: [`public ${id}`] })
+    const startMs = clock.now()
     await t.rejects(ann.members.list(), { ...refused, message: /the node that forwards.*describe/ })
+    const other = (id % 3) + 1
+    denied.add(`User:${other} describe`)
+    t.teardown(() => denied.delete(`User:${other} describe`))
+    await using withBoth = connectStore(definition, {
+      ...as('ann'),
+      peers: [`public ${id}`, `public ${other}`],
+    })
+    await t.rejects(withBoth.members.list(), refused)
+    t.ok(clock.now() - startMs < 500, 'as soon as every address has refused')
     await using withLeader = connectStore(definition, {
       ...as('ann'),
-      peers: [`public ${id}`, `public ${leaderId}`],
+      peers: [`public ${id}`, `public ${other}`, `public ${leaderId}`],
     })
     t.equal((await withLeader.members.list()).length, 3)
   },
