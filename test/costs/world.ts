@@ -103,6 +103,16 @@ export class World {
       )
   }
 
+  /** Counts a frame that the host `from` has sent. */
+  sent(from: string, kind: number, bytes: number): void {
+    const requests = kind === FrameKind.request ? 1 : 0
+    this.#counts.requests += requests
+    this.#counts.bytes += bytes
+    if (from !== 'client') return
+    this.#counts.clientRequests += requests
+    this.#counts.clientBytes += bytes
+  }
+
   /** Counts a call of one of the user's functions. */
   called(): void {
     this.#counts.calls += 1
@@ -169,12 +179,7 @@ export class World {
   }
 
   #onSent({ from, to, kind, frame }: SentFrame): undefined {
-    const requests = kind === FrameKind.request ? 1 : 0
     this.#receiver = to
-    this.#counts.requests += requests
-    this.#counts.bytes += frame.byteLength
-    if (from !== 'client') return
-    this.#counts.clientRequests += requests
-    this.#counts.clientBytes += frame.byteLength
+    this.sent(from, kind, frame.byteLength)
   }
 }

@@ -42,7 +42,7 @@ export class Channel implements FrameLink {
   readonly gone: Promise<void>
   /** Set once the peer has presented a valid certificate. */
   identity: PeerIdentity | undefined
-  /** See `ResponseGate.allowBacklog`. */
+  /** See `SocketGate.roomFor`. */
   allowsBacklog = false;
   [responseGate]: ResponseGate | undefined
   readonly #socket: Socket

@@ -30,7 +30,8 @@ export class SocketGate extends ConnectionGate {
     return buffered.isScarce ? Math.max(4 * ownBytes, buffered.spareBytes) : Infinity
   }
 
-  allowBacklog(): void {
+  /** Lets responses queue up to the listener's limit. */
+  roomFor(): undefined {
     this.#options.channel.allowsBacklog = true
   }
 }

@@ -1,6 +1,12 @@
 import { type Cancel, type Clock, isInstance, type Logger, Turn } from '@quorate/base'
 import { ConnectionGate } from './connection-gate.ts'
-import { channelSmallResults, channelSteps, maxChannelWaiting } from './limits.ts'
+import {
+  channelPatienceMs,
+  channelPollMs,
+  channelShare,
+  channelSmallResults,
+  maxChannelWaiting,
+} from './limits.ts'
 import { ResponseTurns } from './response-turns.ts'
 
 /** Dependencies of a {@link ChannelGate}. */
@@ -15,14 +21,15 @@ export interface ChannelGateOptions {
  * The gate of a message channel. A channel has no drain event, so its count is polled while it is too high.
  *
  * That count may be stale, or include other traffic, and then never falls. It cannot be told from the count of a peer that does not
- * read, so the gate gives way in {@link channelSteps}, until only the link's hard limit remains.
+ * read, so the gate gives way after {@link channelPatienceMs}, and only the link's hard limit remains.
  */
 export class ChannelGate extends ConnectionGate {
   /** The logger of the RPC server that responds on this link. */
   logger: Logger | undefined
   readonly #options: ChannelGateOptions
-  #step = 0
-  #maxBytes: number
+  #hasGivenWay = false
+  /** See {@link roomFor}. */
+  #held: { readonly bytes: number; readonly release: () => void } | undefined
   #cancelPoll: Cancel | undefined
   #lastResultBytes = Infinity
   /** The results of this tick, which have not reached the queue yet. */
@@ -32,7 +39,6 @@ export class ChannelGate extends ConnectionGate {
   constructor(options: ChannelGateOptions) {
     super(new ResponseTurns())
     this.#options = options
-    this.#maxBytes = options.maxWriteQueueBytes * channelSteps[0].share
   }
 
   /** A channel cannot stop reading. So the waiting requests count towards the server's limit when a connection with too many sends another. */
@@ -50,6 +56,18 @@ export class ChannelGate extends ConnectionGate {
     this.#builtBytes += bytes
     this.#tick.touch()
     if (!this.#isExempt) super.count(bytes)
+  }
+
+  /** A response of over half of the limit may not fit a queue that was short enough to build it. It then precedes all others. */
+  roomFor(bytes: number): Promise<void> | undefined {
+    const { queuedBytes, maxWriteQueueBytes, clock } = this.#options
+    if (bytes <= maxWriteQueueBytes * (1 - channelShare) || this.#held !== undefined) return undefined
+    if (queuedBytes() > maxWriteQueueBytes * channelShare) return undefined
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#held = { bytes, release: resolve }
+    // By then, the other results of this tick have reached the queue.
+    this.#cancelPoll ??= clock.setTimer(channelPollMs, () => this.#poll(Infinity, 0))
+    return promise
   }
 
   protected override get hasRoom(): boolean {
@@ -70,28 +88,34 @@ export class ChannelGate extends ConnectionGate {
   /** Counts polls instead of time, because a queue cannot shrink while this process is busy. */
   #watch(leastBytes: number, stillMs: number): void {
     const { queuedBytes, maxWriteQueueBytes, link, clock } = this.#options
-    const step = channelSteps[this.#step]
-    if (step === undefined || link.ended) return
+    if (this.#hasGivenWay || link.ended) return
     const queued = queuedBytes()
     // Near the limit, the rest of a turn may not fit.
     const bytes = this.#isNearLimit(queued) ? queued + this.#builtBytes : queued
-    if (!(bytes > this.#maxBytes)) return
-    if (bytes < leastBytes || stillMs < step.patienceMs) {
-      const nextMs = step.pollMs + (bytes < leastBytes ? 0 : stillMs)
-      this.#cancelPoll = clock.setTimer(step.pollMs, () => this.#poll(Math.min(bytes, leastBytes), nextMs))
-      return
-    }
-    const share = channelSteps[++this.#step]?.share ?? 1
-    this.#maxBytes = bytes + (maxWriteQueueBytes - bytes) * share
+    if (!(bytes > Math.max(0, maxWriteQueueBytes - (this.#held?.bytes ?? 0)) * channelShare)) return
+    this.#hasGivenWay = bytes >= leastBytes && stillMs >= channelPatienceMs
+    if (this.#hasGivenWay) return
+    const nextMs = channelPollMs + (bytes < leastBytes ? 0 : stillMs)
+    this.#cancelPoll = clock.setTimer(channelPollMs, () => this.#poll(Math.min(bytes, leastBytes), nextMs))
   }
 
   #poll(leastBytes: number, stillMs: number): void {
     this.#cancelPoll = undefined
     try {
       this.#watch(leastBytes, stillMs)
-      if (this.#cancelPoll === undefined) this.sent()
+      if (this.#cancelPoll !== undefined) return
+      this.#release()
+      this.sent()
     } catch (error) {
       this.#options.link.fail(isInstance(error, Error) ? error : new Error(String(error)))
+      this.#held?.release()
     }
+  }
+
+  #release(): void {
+    if (this.#held === undefined) return
+    this.count(this.#held.bytes)
+    this.#held.release()
+    this.#held = undefined
   }
 }

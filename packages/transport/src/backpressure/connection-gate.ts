@@ -13,6 +13,7 @@ export abstract class ConnectionGate implements ResponseGate, WaitingConnection 
   }
 
   abstract readonly isBlocked: boolean
+  abstract roomFor(bytes: number): Promise<void> | undefined
 
   get waiting(): number {
     return this.#first.size + this.#others.size

@@ -8,7 +8,7 @@ export const channelSmallResults = { bytes: 65_536, share: 3 / 4 } as const
 export const bytesPerTurn = 1_048_576
 /** What a request that has waited counts beside its response, so that many small ones yield too. */
 export const waitedRequestBytes = 1_024
-/** The share of `maxWriteQueueBytes` at which responses wait. TCP stops reading only at a half, so Raft's requests still arrive. */
+/** The share of `maxWriteQueueBytes` at which a socket's responses wait. TCP stops reading only at a half, so Raft's requests still arrive. */
 export const queueShare = 1 / 32
 /** What a connection may queue however much the others hold. A peer that does not read therefore delays no other. */
 export const ownBytes = 65_536
@@ -19,13 +19,13 @@ export const ownWaiting = 64
 export const maxChannelWaiting = 16_384
 
 /**
- * How a message channel's queue is watched. In each step, responses wait once they fill `share` of the room that the queue had when the
- * step began. The next step begins when the queue has not shrunk for `patienceMs`. After the last, no response waits.
- * A count that is a little too high thus costs one short wait, and a peer that is only slow keeps its connection.
- * All the waits together must end within the default `commandTimeoutMs`, or a stale count would fail calls that fit the hard limit.
+ * The share of `maxWriteQueueBytes` at which a message channel's responses wait. Its count may include the bytes in flight, so a
+ * lower share would limit what a distant link carries in each round trip.
  */
-export const channelSteps = [
-  { share: queueShare, pollMs: 1, patienceMs: 50 },
-  { share: 1 / 8, pollMs: 4, patienceMs: 500 },
-  { share: 1 / 2, pollMs: 16, patienceMs: 2_000 },
-] as const
+export const channelShare = 1 / 2
+export const channelPollMs = 1
+/**
+ * Once a channel's count has not fallen for this long, no response waits any more. It is below the default `commandTimeoutMs`, or a stale
+ * count would fail calls that fit the hard limit.
+ */
+export const channelPatienceMs = 2_550

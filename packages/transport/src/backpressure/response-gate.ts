@@ -28,8 +28,8 @@ export interface ResponseGate {
     signal: AbortSignal,
     freesMemory?: boolean,
   ): Promise<Result>
-  /** Lets responses queue up to the listener's limit, if it has one, instead of closing the connection at its own. */
-  allowBacklog?(): void
+  /** A large response is ready, and must not close the connection at its own limit. @returns a promise if it has to wait for that */
+  roomFor(bytes: number): Promise<void> | undefined
   /** The RPC server sets it, so that a link without a logger can report that it closes for its queue. */
   logger?: Logger | undefined
 }

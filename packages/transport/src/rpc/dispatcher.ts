@@ -107,7 +107,9 @@ export class Dispatcher {
       const gate = responseGateOf(context.peer)
       if (gate === undefined) return encoded
       gate.logger ??= this.#logger
-      if (frameByteLength(encoded) >= largeResultBytes) gate.allowBacklog?.()
+      const bytes = frameByteLength(encoded)
+      const room = bytes >= largeResultBytes ? gate.roomFor(bytes) : undefined
+      if (room !== undefined) await room
       return encoded
     } catch (error) {
       const refused = this.#refuse(error, header, context)

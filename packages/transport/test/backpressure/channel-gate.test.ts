@@ -23,18 +23,18 @@ function gateOf(queuedBytes: () => number, maxWriteQueueBytes = 32_000) {
 }
 
 t.test(
-  'a count that never falls delays one response, and each rise delays one more, three times at most',
+  'a count of up to half of the limit delays nothing, and a higher one that never falls delays one response',
   async (t) => {
     let bytes = 0
     const { waitMs } = gateOf(() => bytes)
     const waits = []
-    for (bytes of [1_000, 1_001, 1_001, 10_000, 10_000, 30_000, 30_000, 31_999]) waits.push(await waitMs())
-    t.same(waits, [0, 50, 0, 500, 0, 2_000, 0, 0])
+    for (bytes of [1_001, 16_000, 16_001, 16_001, 31_999]) waits.push(await waitMs())
+    t.same(waits, [0, 0, 2_550, 0, 0])
   },
 )
 
 t.test('a queue that shrinks slowly keeps its limit', async (t) => {
-  const { waitMs, clock } = gateOf(() => 2_000 - Math.floor(clock.now() / 40) * 10)
+  const { waitMs, clock } = gateOf(() => 17_000 - Math.floor(clock.now() / 40) * 10)
   t.equal(await waitMs(), 4_000)
 })
 
@@ -56,12 +56,21 @@ t.test(
   },
 )
 
+t.test('a result that does not fit beside a short queue waits for it, ahead of the others', async (t) => {
+  const { gate, clock } = gateOf(() => Math.max(0, 15_000 - 100 * clock.now()))
+  t.equal(gate.roomFor(16_000), undefined)
+  const order: string[] = []
+  const held = gate.roomFor(20_000)!.then(() => order.push(`held until ${clock.now()}`))
+  await clock.settle(Promise.all([held, gate.wait(() => order.push('next'), signal)]))
+  t.same(order, ['held until 90', 'next'])
+})
+
 t.test('a count that throws closes the link', async (t) => {
   const error = new Error('no socket')
   let calls = 0
   const { gate, link, clock } = gateOf(() => {
     if (calls++ > 0) throw error
-    return 2_000
+    return 20_000
   })
   t.ok(gate.isBlocked)
   await clock.advance(1)
@@ -70,7 +79,7 @@ t.test('a count that throws closes the link', async (t) => {
 
 t.test("waiting requests use up the server's limit only for the connection that has too many", async (t) => {
   const turns = new ResponseTurns()
-  const [flooded, other] = [gateOf(() => 2_000).gate, gateOf(() => 0).gate]
+  const [flooded, other] = [gateOf(() => 20_000).gate, gateOf(() => 0).gate]
   const waitAt = (count: number) =>
     Array.from({ length: count }, () => flooded.wait(() => undefined, new AbortController().signal))
   void waitAt(1)
@@ -82,7 +91,7 @@ t.test("waiting requests use up the server's limit only for the connection that 
 
 t.test("clients that each keep their default limit on requests do not use up the server's", async (t) => {
   const turns = new ResponseTurns()
-  const gates = [gateOf(() => 2_000).gate, gateOf(() => 2_000).gate]
+  const gates = [gateOf(() => 20_000).gate, gateOf(() => 20_000).gate]
   for (const gate of gates) {
     gate.join(turns)
     for (let count = 0; count < 10_000; count++) void gate.wait(() => undefined, new AbortController().signal)

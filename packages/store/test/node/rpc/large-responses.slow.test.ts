@@ -117,7 +117,7 @@ function gated() {
     roomBytes: Infinity,
     waitingAtListener: 0,
     count: (bytes: number) => void built.push(bytes),
-    allowBacklog: () => undefined,
+    roomFor: () => undefined,
     wait<Result>(build: () => Result | Promise<Result>): Promise<Result> {
       gate.waitingAtListener += 1
       return room.promise.then(build)
