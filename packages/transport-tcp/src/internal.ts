@@ -5,3 +5,5 @@
  */
 export { anchorsChangeAtMs, withAnchors } from './tls/anchors.ts'
 export { expireTickets } from './tls/tickets.ts'
+export { BufferedBytes } from './buffered-bytes.ts'
+export { SocketGate } from './socket-gate.ts'

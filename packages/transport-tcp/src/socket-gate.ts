@@ -1,4 +1,4 @@
-import { ConnectionGate, ownBytes, queueShare, type ResponseTurns } from '@quorate/transport/internal'
+import { ConnectionGate, type ResponseTurns } from '@quorate/transport/internal'
 import type { BufferedBytes } from './buffered-bytes.ts'
 import type { Channel } from './channel.ts'
 
@@ -22,12 +22,13 @@ export class SocketGate extends ConnectionGate {
   get isBlocked(): boolean {
     const { channel, buffered, maxWriteQueueBytes } = this.#options
     const { queuedBytes } = channel
-    return queuedBytes > maxWriteQueueBytes * queueShare || (queuedBytes > ownBytes && buffered.isScarce)
+    const { socketShare, ownBytes } = this.limits
+    return queuedBytes > maxWriteQueueBytes * socketShare || (queuedBytes > ownBytes && buffered.isScarce)
   }
 
   override get roomBytes(): number {
     const { buffered } = this.#options
-    return buffered.isScarce ? Math.max(4 * ownBytes, buffered.spareBytes) : Infinity
+    return buffered.isScarce ? Math.max(4 * this.limits.ownBytes, buffered.spareBytes) : Infinity
   }
 
   /** Lets responses queue up to the listener's limit. */

@@ -3,7 +3,8 @@
  *
  * @packageDocumentation
  */
+export { ChannelGate } from './backpressure/channel-gate.ts'
 export { ConnectionGate } from './backpressure/connection-gate.ts'
-export { largeResultBytes, ownBytes, queueShare } from './backpressure/limits.ts'
+export { type GateLimits, gateLimits, largeResultBytes } from './backpressure/limits.ts'
 export { type ResponseGate, responseGate, responseGateOf } from './backpressure/response-gate.ts'
 export { ResponseTurns } from './backpressure/response-turns.ts'

@@ -29,7 +29,7 @@ export function nodeCaller(
     engine,
     () => meter?.add('store_forwarded_commands', 1),
     () => tracer.wantsTimes,
-    limits.maxFrameBytes,
+    limits,
     clock,
   )
   return new Caller({

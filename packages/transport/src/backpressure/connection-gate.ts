@@ -1,4 +1,5 @@
-import { maxWaiting, ownWaiting } from './limits.ts'
+import { assertInvariant } from '@quorate/base'
+import type { GateLimits } from './limits.ts'
 import type { ResponseGate } from './response-gate.ts'
 import type { ResponseTurns, WaitingConnection } from './response-turns.ts'
 
@@ -15,6 +16,10 @@ export abstract class ConnectionGate implements ResponseGate, WaitingConnection 
   abstract readonly isBlocked: boolean
   abstract roomFor(bytes: number): Promise<void> | undefined
 
+  protected get limits(): GateLimits {
+    return this.#turns.limits
+  }
+
   get waiting(): number {
     return this.#first.size + this.#others.size
   }
@@ -25,6 +30,7 @@ export abstract class ConnectionGate implements ResponseGate, WaitingConnection 
 
   /** Whether the connection must take no more requests. */
   get isFull(): boolean {
+    const { maxWaiting, ownWaiting } = this.limits
     return this.#turns.waiting >= maxWaiting && this.waiting >= ownWaiting
   }
 
@@ -66,8 +72,12 @@ export abstract class ConnectionGate implements ResponseGate, WaitingConnection 
     return new Promise((resolve, reject) => {
       signal.throwIfAborted()
       const leave = (): void => {
-        queue.delete(leave)
+        assertInvariant(queue.delete(leave), 'a request leaves its gate once')
         this.#turns.waiting -= 1
+        assertInvariant(
+          this.waiting <= this.#turns.waiting,
+          'a listener counts the requests at each of its gates',
+        )
         signal.removeEventListener('abort', leave)
         try {
           signal.throwIfAborted()

@@ -1,5 +1,5 @@
 import { afterOthers } from '@quorate/base'
-import { bytesPerTurn, waitedRequestBytes } from './limits.ts'
+import { type GateLimits, gateLimits } from './limits.ts'
 
 /** A connection with requests that wait for room. */
 export interface WaitingConnection {
@@ -14,18 +14,25 @@ export interface WaitingConnection {
 export class ResponseTurns {
   /** The requests that wait, on all connections. */
   waiting = 0
+  readonly limits: GateLimits
+  readonly #yield: () => Promise<void>
   readonly #ready = new Set<WaitingConnection>()
   #bytes = 0
   #isRunning = false
 
+  constructor(limits: GateLimits = gateLimits, yieldTurn: () => Promise<void> = afterOthers) {
+    this.limits = limits
+    this.#yield = yieldTurn
+  }
+
   get hasRoom(): boolean {
-    return this.#bytes < bytesPerTurn
+    return this.#bytes < this.limits.bytesPerTurn
   }
 
   count(bytes: number): void {
     if (!this.hasRoom) return
     this.#bytes += bytes
-    if (this.#bytes >= bytesPerTurn) void afterOthers().then(this.#nextTurn)
+    if (!this.hasRoom) void this.#yield().then(this.#nextTurn)
   }
 
   /** `connection` may be able to build a response. If it is not, it leaves the rotation until the next call. */
@@ -46,7 +53,7 @@ export class ResponseTurns {
       if (!this.hasRoom) break
       this.#ready.delete(connection)
       if (!connection.buildNext()) continue
-      this.count(waitedRequestBytes)
+      this.count(this.limits.waitedRequestBytes)
       this.#ready.add(connection)
     }
     this.#isRunning = false

@@ -1,9 +1,10 @@
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { ChannelGate } from '../../src/backpressure/channel-gate.ts'
-import { maxChannelWaiting } from '../../src/backpressure/limits.ts'
+import { gateLimits } from '../../src/backpressure/limits.ts'
 import { ResponseTurns } from '../../src/backpressure/response-turns.ts'
 
+const { maxChannelWaiting } = gateLimits
 const { signal } = new AbortController()
 
 function gateOf(queuedBytes: () => number, maxWriteQueueBytes = 32_000) {

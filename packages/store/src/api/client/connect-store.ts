@@ -9,6 +9,7 @@ import type { EventsOptions, SubscribeOptions } from '../../client/events/event-
 import { loadEntity } from '../../client/events/load-entity.ts'
 import { ClientChanges } from '../../features/changes/client/client-changes.ts'
 import { Consumers } from '../../features/consumers/client/consumers.ts'
+import { type BackpressureLimits, backpressureLimits } from '../../protocol/backpressure-limits.ts'
 import type { Complete, Definition, Entity } from '../../schema/definition/parts.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import { clientEvents } from './client-events.ts'
@@ -35,6 +36,15 @@ export function connectStore<D extends Definition>(
   definition: D & Complete<D>,
   options: ClientOptions,
 ): StoreClient<D> {
+  return connectWithLimits<D>(definition, options, backpressureLimits)
+}
+
+/** {@link connectStore} for the simulator. */
+export function connectWithLimits<D extends Definition>(
+  definition: D & Complete<D>,
+  options: ClientOptions,
+  limits: BackpressureLimits,
+): StoreClient<D> {
   const given = parseClientOptions(options)
   const { clock, random, logger, commandTimeoutMs: timeoutMs, clusterId, credentials } = given
   const transport = given.transport ?? tcp({ clock, logger })
@@ -60,7 +70,14 @@ export function connectStore<D extends Definition>(
     timeoutMs,
   })
   const nodes: KnownNodes = new KnownNodes({ peers, connections, clock, logger })
-  const leader = new LeaderRoute({ nodes, clock, random, timeoutMs, maxFrameBytes: transport.maxFrameBytes })
+  const leader = new LeaderRoute({
+    nodes,
+    clock,
+    random,
+    timeoutMs,
+    maxFrameBytes: transport.maxFrameBytes,
+    limits,
+  })
   const reads = clientReads(nodes, peers, pacing)
   const { ports, reader, caller } = clientEvents({
     ...pacing,

@@ -5,6 +5,7 @@ import { Caller, explained, type Explanation } from '../../client/calls/caller.t
 import { Forwarder } from '../../client/calls/forwarder.ts'
 import { overdueMs, overdueStepMs, Resends } from '../../client/calls/resends.ts'
 import { StoreError } from '../../errors.ts'
+import type { BackpressureLimits } from '../../protocol/backpressure-limits.ts'
 import type { KnownLeader } from '../../protocol/messages/leader-message.ts'
 import { Answer, type CommandRequest, type Recipient } from '../../protocol/reply.ts'
 import type { KnownNodes } from './known-nodes.ts'
@@ -20,6 +21,7 @@ export interface LeaderRouteOptions {
   /** Milliseconds until a command without a result fails. */
   readonly timeoutMs: number
   readonly maxFrameBytes: number | undefined
+  readonly limits: BackpressureLimits
 }
 
 /** Carries a client's commands to the leader. It searches for one only while a call needs it. */
@@ -38,7 +40,7 @@ export class LeaderRoute {
   #waiting = 0
 
   constructor(options: LeaderRouteOptions) {
-    const { nodes, clock, random, timeoutMs, maxFrameBytes } = options
+    const { nodes, clock, random, timeoutMs, maxFrameBytes, limits } = options
     this.#options = options
     this.#resends = new Resends(clock)
     this.#finder = new LeaderFinder({
@@ -49,7 +51,13 @@ export class LeaderRoute {
       ask: (address) => this.#noted(address, nodes.leaderAt(address)),
       onFound: (...found) => this.#found(...found),
     })
-    this.#forwarder = new Forwarder((id, request) => this.#ask(id, request), undefined, maxFrameBytes, clock)
+    this.#forwarder = new Forwarder(
+      (id, request) => this.#ask(id, request),
+      undefined,
+      maxFrameBytes,
+      clock,
+      limits,
+    )
     this.#caller = new Caller({
       clock,
       random,

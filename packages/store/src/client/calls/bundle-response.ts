@@ -1,5 +1,6 @@
 import { type Cancel, type Clock, Turn } from '@quorate/base'
 import { largeResultBytes } from '@quorate/transport/internal'
+import { type BackpressureLimits, backpressureLimits } from '../../protocol/backpressure-limits.ts'
 import { payloadBytes } from '../../protocol/frame-limit.ts'
 import { type BundledReply, encodeReplies } from '../../protocol/messages/command-messages.ts'
 import type { Bundle, CommandRequest, Deferral, Reply } from '../../protocol/reply.ts'
@@ -10,15 +11,12 @@ export interface BundleOptions {
   readonly maxFrameBytes?: number | undefined
   readonly path?: ReturnPath | undefined
   readonly clock: Clock
+  readonly limits?: BackpressureLimits | undefined
   /** Called with the replies of the response, in the order of their requests. */
   readonly onSent?: (requests: readonly CommandRequest[], replies: readonly BundledReply[]) => void
 }
 
 const pending: BundledReply = { kind: 'pending' }
-/** How long deferred commands hold their request while no result of their session moves. It grows with the cost of sending them again. */
-const minHoldMs = 50
-const maxHoldMs = 250
-const inputBytesPerMs = 4_096
 
 /** Collects the replies to one message of a `Forwarder`. A large result is copied only into the response that carries it. */
 export class BundleResponse implements Bundle {
@@ -70,7 +68,8 @@ export class BundleResponse implements Bundle {
    * release 0.11 repeat it at once, so the same wait also follows each return.
    */
   #returnIfStalled(): void {
-    const { clock } = this.#options
+    const { clock, limits = backpressureLimits } = this.#options
+    const { minHoldMs, maxHoldMs, inputBytesPerMs } = limits
     this.#cancelWait = undefined
     let sinceMs = -Infinity
     const deferrals = [...this.#deferrals!.values()]

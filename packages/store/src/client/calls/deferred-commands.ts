@@ -1,13 +1,5 @@
-import type { Cancel, Clock } from '@quorate/base'
-
-/** Deferred commands are sent with the request that follows a response, if that had this many times their bytes in results. */
-const resultsPerInput = 8
-/** The wait before deferred commands are sent in any other case. It doubles while that brings no result. */
-const minWaitMs = 250
-const maxWaitMs = 8_000
-/** Large inputs wait up to this much longer, because they would be sent with every further request for the earlier results. */
-const maxInputWaitMs = 1_000
-const inputBytesPerMs = 4_096
+import { assertInvariant, type Cancel, type Clock } from '@quorate/base'
+import type { BackpressureLimits } from '../../protocol/backpressure-limits.ts'
 
 /**
  * The commands of one session that a leader has returned, because the session's earlier results must be collected first. They
@@ -18,16 +10,19 @@ export class DeferredCommands<Command extends { readonly bytes: number }> {
   /** The large results that the session has received. Nothing else makes room on the leader, short of a failure. */
   #resultBytes = 0
   readonly #clock: Clock
+  readonly #limits: BackpressureLimits
   readonly #send: (commands: readonly Command[]) => void
   #commands: Command[] = []
   #bytes = 0
   /** The bytes of results that had arrived when the first of the commands was sent. */
   #sentAt = Infinity
   #requests = 0
-  #waitMs = minWaitMs
+  #waitMs: number
   #cancel: Cancel | undefined
 
-  constructor(clock: Clock, send: (commands: readonly Command[]) => void) {
+  constructor(clock: Clock, limits: BackpressureLimits, send: (commands: readonly Command[]) => void) {
+    this.#limits = limits
+    this.#waitMs = limits.minWaitMs
     this.#clock = clock
     this.#send = send
   }
@@ -44,7 +39,7 @@ export class DeferredCommands<Command extends { readonly bytes: number }> {
 
   /** A request has ended without any reply. */
   returned(commands: readonly Command[], sentAt: number): void {
-    this.#requests -= 1
+    assertInvariant(this.#requests-- > 0, 'a request ends once')
     for (const command of commands) {
       this.#commands.push(command)
       this.#bytes += command.bytes
@@ -56,12 +51,12 @@ export class DeferredCommands<Command extends { readonly bytes: number }> {
 
   /** A request has ended with a reply, or has failed. @param isRepeated - another request follows for its other commands */
   ended(resultBytes: number, isRepeated: boolean): void {
-    this.#requests -= 1
+    assertInvariant(this.#requests-- > 0, 'a request ends once')
     this.#resultBytes += resultBytes
-    if (resultBytes > 0) this.#waitMs = minWaitMs
+    if (resultBytes > 0) this.#waitMs = this.#limits.minWaitMs
     if (this.#commands.length === 0) return
     const isLast = this.#requests === 0 && !isRepeated && this.#sentAt < this.#resultBytes
-    if (isLast || resultBytes >= resultsPerInput * this.#bytes) this.#release()
+    if (isLast || resultBytes >= this.#limits.resultsPerInput * this.#bytes) this.#release()
     else this.#releaseLater()
   }
 
@@ -73,6 +68,7 @@ export class DeferredCommands<Command extends { readonly bytes: number }> {
   /** While nothing has changed and a request is in flight, the end of that request decides. */
   #releaseLater(): void {
     if (this.#commands.length === 0 || (this.#requests > 0 && this.#sentAt === this.#resultBytes)) return
+    const { maxWaitMs, maxInputWaitMs, inputBytesPerMs } = this.#limits
     const inputWaitMs = Math.min(maxInputWaitMs, Math.floor(this.#bytes / inputBytesPerMs))
     this.#cancel ??= this.#clock.setTimer(this.#waitMs + inputWaitMs, () => {
       this.#waitMs = Math.min(maxWaitMs, 2 * this.#waitMs)

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Random } from '@quorate/base'
+import type { BackpressureLimits } from '../../protocol/backpressure-limits.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
@@ -24,6 +25,8 @@ export interface ExecutorLimits {
   readonly heapBytes?: () => number
   /** This process's heap. @default unknown */
   readonly heap?: Heap | undefined
+  /** @internal */
+  readonly backpressure?: BackpressureLimits | undefined
 }
 
 /** Dependencies of a `CommandExecutor`. */

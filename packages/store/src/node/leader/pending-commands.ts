@@ -1,4 +1,5 @@
 import { InFlight } from '../../client/calls/in-flight.ts'
+import { type BackpressureLimits, backpressureLimits } from '../../protocol/backpressure-limits.ts'
 import {
   type Bundle,
   type CommandRequest,
@@ -14,14 +15,11 @@ import { ResultWindows } from './result-windows.ts'
 import { SentResults } from './sent-results.ts'
 
 const detach = (shared: SharedReply): SharedReply => shared.detach()
-/** The deferred commands of all sessions, as a multiple of `maxPendingCommands`. */
-const deferredShare = 4
-/** The results of ended commands that the list of pending ones may still retain. */
-const maxEndedBytes = 4_194_304
 
 /** The commands that a leader has taken in its term. It admits each once, within a limit, and sends its reply. */
 export class PendingCommands {
   readonly results: ResultWindows
+  readonly limits: BackpressureLimits
   readonly #options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'tracer'>
   /** For retried commands. The log has no result for a command that wrote nothing. */
   readonly #replies = new Sessions<SharedReply>()
@@ -33,15 +31,17 @@ export class PendingCommands {
     options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'tracer'>,
     resume: (waiting: PendingCommand) => void,
   ) {
-    const sent = new SentResults(this.#replies)
+    const limits = (this.limits = options.limits.backpressure ?? backpressureLimits)
+    const sent = new SentResults(this.#replies, limits.sentBytes)
     this.#options = options
     this.results = new ResultWindows({
       clock: options.clock,
+      limits,
       resume,
       abandon: (waiting) => this.reply(waiting, notLeader),
       onLeft: (result) => {
         sent.add(result)
-        if ((this.#endedBytes += result.bytes) < maxEndedBytes) return
+        if ((this.#endedBytes += result.bytes) < limits.endedBytes) return
         this.#endedBytes = 0
         this.#waiting.compact()
       },
@@ -122,7 +122,7 @@ export class PendingCommands {
     const { maxPendingCommands } = this.#options.limits
     const { deferredCount } = this.results
     const own = this.results.deferredIn(request)
-    if (own > 0 && deferredCount >= deferredShare * maxPendingCommands) return false
+    if (own > 0 && deferredCount >= this.limits.deferredShare * maxPendingCommands) return false
     return this.#waiting.size - deferredCount + own < maxPendingCommands
   }
 }

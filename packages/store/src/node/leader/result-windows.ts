@@ -1,4 +1,5 @@
-import type { Clock } from '@quorate/base'
+import { assertInvariant, type Clock } from '@quorate/base'
+import type { BackpressureLimits } from '../../protocol/backpressure-limits.ts'
 import type { BundledReply } from '../../protocol/messages/command-messages.ts'
 import type { CommandRequest } from '../../protocol/reply.ts'
 import type { PendingCommand } from './pending-command.ts'
@@ -6,6 +7,7 @@ import type { PendingCommand } from './pending-command.ts'
 /** Dependencies of {@link ResultWindows}. */
 export interface ResultWindowsOptions {
   readonly clock: Clock
+  readonly limits: BackpressureLimits
   /** Runs a command that was deferred. */
   readonly resume: (waiting: PendingCommand) => void
   /** Ends a deferred command whose caller no longer waits. */
@@ -32,14 +34,6 @@ interface Window {
   movedMs: number
   isScheduled: boolean
 }
-
-/** Four frames by default, so that the deferred commands of a distant caller run before their responses are due. */
-const maxSessionBytes = 67_108_864
-const maxTotalBytes = 268_435_456
-/** What a session may have however much the others hold. A caller that does not read therefore blocks no other. */
-const ownBytes = 262_144
-/** A session that has asked for nothing for this long gives up its room. */
-const abandonedMs = 60_000
 
 /**
  * Limits the large results that a leader has computed for other processes and not yet sent. While a session has too many, its further
@@ -70,6 +64,7 @@ export class ResultWindows {
   /** An attempt has arrived. Its acknowledgement frees the room of the calls that have timed out. */
   asked({ session, acknowledged }: CommandRequest): void {
     const nowMs = this.#options.clock.now()
+    const { abandonedMs } = this.#options.limits
     const window = this.#windows.get(session.id)
     if (window !== undefined) {
       window.askedMs = nowMs
@@ -138,8 +133,9 @@ export class ResultWindows {
   }
 
   #hasRoom({ bytes }: Window): boolean {
+    const { sessionBytes, totalBytes, ownBytes } = this.#options.limits
     // A session takes at most half of the free room, so that a few callers that have died do not hold all of it.
-    return bytes < Math.min(maxSessionBytes, Math.max(ownBytes, maxTotalBytes - this.#bytes))
+    return bytes < Math.min(sessionBytes, Math.max(ownBytes, totalBytes - this.#bytes))
   }
 
   #acknowledge(window: Window, acknowledged: number): void {
@@ -156,11 +152,16 @@ export class ResultWindows {
     window.movedMs = this.#options.clock.now()
     window.bytes -= result.bytes
     this.#bytes -= result.bytes
+    assertInvariant(
+      window.bytes >= 0 && window.bytes <= this.#bytes,
+      'a session holds a part of all unsent bytes',
+    )
     this.#options.onLeft(result)
   }
 
   #review(window: Window): void {
     if (window.deferred.size === 0 && window.unsent.size === 0) this.#windows.delete(window.id)
+    this.#assertCounts(window)
     if (window.deferred.size === 0 || window.isScheduled || !this.#hasRoom(window)) return
     window.isScheduled = true
     // After the response that has made the room is on its way.
@@ -190,5 +191,15 @@ export class ResultWindows {
     for (const waiting of window.deferred) this.#options.abandon(waiting)
     this.deferredCount -= window.deferred.size
     window.deferred.clear()
+    this.#assertCounts(window)
+  }
+
+  #assertCounts({ unsent, bytes, deferred }: Window): void {
+    assertInvariant(unsent.size > 0 === bytes > 0, 'only unsent results take room')
+    assertInvariant(deferred.size <= this.deferredCount, 'a session holds a part of all deferred commands')
+    assertInvariant(
+      !this.isEmpty || (this.deferredCount === 0 && this.#bytes === 0),
+      'only a window defers commands or takes room',
+    )
   }
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '@quorate/base'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
+import type { ExecutorLimits } from '../leader/executor-options.ts'
 import { Forwarder } from '../../client/calls/forwarder.ts'
 
 /** Forwards a node's commands to the leader, each on the path that its definition selects. */
@@ -9,7 +10,7 @@ export function forwardThrough(
   { commands }: Pick<Machine, 'commands'>,
   onForwarded: () => void,
   wantsTimes: () => boolean,
-  maxFrameBytes: number | undefined,
+  { maxFrameBytes, backpressure }: Pick<ExecutorLimits, 'maxFrameBytes' | 'backpressure'>,
   clock: Clock,
 ): Pick<Forwarder, 'forward' | 'close'> {
   const usual = new Forwarder(
@@ -17,6 +18,7 @@ export function forwardThrough(
     wantsTimes,
     maxFrameBytes,
     clock,
+    backpressure,
   )
   const withFetch = ordering.askWithFetch
     ? new Forwarder(ordering.askWithFetch.bind(ordering), undefined, maxFrameBytes, clock)
