@@ -1,5 +1,5 @@
 import t from 'tap'
-import { answerForwarded } from '../../src/client/calls/forwarder.ts'
+import { answerForwarded } from '../../src/node/rpc/bundle-response.ts'
 import { SharedReply } from '../../src/node/leader/pending-command.ts'
 import { encodeRequests } from '../../src/protocol/messages/command-messages.ts'
 import { Answer } from '../../src/protocol/reply.ts'

@@ -1,5 +1,6 @@
 import t from 'tap'
-import { answerForwarded, Forwarder } from '../../src/client/calls/forwarder.ts'
+import { Forwarder } from '../../src/client/calls/forwarder.ts'
+import { answerForwarded } from '../../src/node/rpc/bundle-response.ts'
 import { type Reply, replyOf } from '../../src/protocol/reply.ts'
 
 t.test('a command in flight when its leader resigned may have been executed', async (t) => {

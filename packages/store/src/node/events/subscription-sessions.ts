@@ -11,7 +11,8 @@ import {
 import { encodeReplies } from '../../protocol/messages/command-messages.ts'
 import type { Reply } from '../../protocol/reply.ts'
 import { maxWaitMs } from './local-pages.ts'
-import { ReadPace, Renewals } from './read-pace.ts'
+import { ReadPace } from './read-pace.ts'
+import { Renewals } from './renewals.ts'
 
 /** Authorizes and serves one page request of a session. */
 export type ServePage = (input: Uint8Array, signal: AbortSignal, pace: ReadPace) => Reply | Promise<Reply>

@@ -24,7 +24,8 @@ import {
   openTelemetryTraces,
   refuse,
 } from '../../../src/index.ts'
-import { answerForwarded, Forwarder } from '../../../src/client/calls/forwarder.ts'
+import { Forwarder } from '../../../src/client/calls/forwarder.ts'
+import { answerForwarded } from '../../../src/node/rpc/bundle-response.ts'
 import { replyOf } from '../../../src/protocol/reply.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'

@@ -1,9 +1,9 @@
-import { type Cancel, type Clock, Turn } from '@quorate/base'
+import { type Cancel, type Clock, systemClock, Turn } from '@quorate/base'
 import { largeResultBytes } from '@quorate/transport/internal'
 import { type BackpressureLimits, backpressureLimits } from '../../protocol/backpressure-limits.ts'
 import { payloadBytes } from '../../protocol/frame-limit.ts'
-import { type BundledReply, encodeReplies } from '../../protocol/messages/command-messages.ts'
-import type { Bundle, CommandRequest, Deferral, Reply } from '../../protocol/reply.ts'
+import { type BundledReply, decodeRequests, encodeReplies } from '../../protocol/messages/command-messages.ts'
+import type { Bundle, CommandRequest, Deferral, Recipient, Reply } from '../../protocol/reply.ts'
 import type { ReturnPath } from '../../protocol/return-path.ts'
 
 /** Options of a {@link BundleResponse}. */
@@ -19,7 +19,7 @@ export interface BundleOptions {
 const pending: BundledReply = { kind: 'pending' }
 
 /** Collects the replies to one message of a `Forwarder`. A large result is copied only into the response that carries it. */
-export class BundleResponse implements Bundle {
+class BundleResponse implements Bundle {
   isOver = false
   readonly #options: BundleOptions
   #respond: ((response: Uint8Array | Promise<Uint8Array>) => void) | undefined
@@ -127,4 +127,25 @@ export class BundleResponse implements Bundle {
     this.isOver = true
     if (this.#hasLarge) this.#replies.length = 0
   }
+}
+
+/**
+ * Responds to a message of a `Forwarder` as soon as one of its commands has a reply, with all replies so far. The sender
+ * asks again for the others, which costs only the message.
+ *
+ * @throws RangeError for a malformed message
+ */
+export async function answerForwarded(
+  bytes: Uint8Array,
+  answer: (request: CommandRequest, recipient: Recipient, bundle: Bundle) => void,
+  options: BundleOptions = { clock: systemClock },
+): Promise<Uint8Array> {
+  const requests = decodeRequests(bytes)
+  if (requests.length === 0) return encodeReplies([])
+  return new Promise((respond, reject) => {
+    const bundle = new BundleResponse(requests, options, respond)
+    requests.forEach((request, index) =>
+      answer(request, { resolve: (reply) => bundle.set(index, reply), reject }, bundle),
+    )
+  })
 }
