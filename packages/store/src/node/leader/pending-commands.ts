@@ -20,7 +20,7 @@ const detach = (shared: SharedReply): SharedReply => shared.detach()
 export class PendingCommands {
   readonly results: ResultWindows
   readonly limits: BackpressureLimits
-  readonly #options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'tracer'>
+  readonly #options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'meter' | 'tracer'>
   /** For retried commands. The log has no result for a command that wrote nothing. */
   readonly #replies = new Sessions<SharedReply>()
   readonly #waiting = new InFlight<PendingCommand>()
@@ -28,7 +28,7 @@ export class PendingCommands {
   #isClosed = false
 
   constructor(
-    options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'tracer'>,
+    options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'meter' | 'tracer'>,
     resume: (waiting: PendingCommand) => void,
   ) {
     const limits = (this.limits = options.limits.backpressure ?? backpressureLimits)
@@ -37,6 +37,7 @@ export class PendingCommands {
     this.results = new ResultWindows({
       clock: options.clock,
       limits,
+      meter: options.meter,
       resume,
       abandon: (waiting) => this.reply(waiting, notLeader),
       onLeft: (result) => {

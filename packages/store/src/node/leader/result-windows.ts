@@ -2,6 +2,7 @@ import { assertInvariant, type Clock } from '@quorate/base'
 import type { BackpressureLimits } from '../../protocol/backpressure-limits.ts'
 import type { BundledReply } from '../../protocol/messages/command-messages.ts'
 import type { CommandRequest } from '../../protocol/reply.ts'
+import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { PendingCommand } from './pending-command.ts'
 
 /** Dependencies of {@link ResultWindows}. */
@@ -12,6 +13,7 @@ export interface ResultWindowsOptions {
   readonly resume: (waiting: PendingCommand) => void
   /** Ends a deferred command whose caller no longer waits. */
   readonly abandon: (waiting: PendingCommand) => void
+  readonly meter: Pick<StoreMeter, 'set'> | undefined
   /** A result no longer counts here. */
   readonly onLeft: (result: LargeResult) => void
 }
@@ -81,7 +83,7 @@ export class ResultWindows {
     if (window === undefined || waiting === this.#resuming) return false
     if (window.deferred.size === 0 && this.#hasRoom(window)) return false
     window.deferred.add(waiting)
-    this.deferredCount += 1
+    this.#countDeferred(1)
     waiting.shared.defer(waiting.request.sequence!, window, waiting.bundle!)
     return true
   }
@@ -173,7 +175,7 @@ export class ResultWindows {
     for (const waiting of window.deferred) {
       if (!this.#hasRoom(window)) return
       window.deferred.delete(waiting)
-      this.deferredCount -= 1
+      this.#countDeferred(-1)
       // The log then lets every node discard the results that have arrived meanwhile.
       waiting.acknowledged = window.acknowledged
       waiting.shared.resume()
@@ -189,9 +191,14 @@ export class ResultWindows {
     this.#windows.delete(window.id)
     for (const sequence of window.unsent.keys()) this.#free(window, sequence)
     for (const waiting of window.deferred) this.#options.abandon(waiting)
-    this.deferredCount -= window.deferred.size
+    this.#countDeferred(-window.deferred.size)
     window.deferred.clear()
     this.#assertCounts(window)
+  }
+
+  #countDeferred(change: number): void {
+    this.deferredCount += change
+    this.#options.meter?.set('store_deferred_commands', this.deferredCount)
   }
 
   #assertCounts({ unsent, bytes, deferred }: Window): void {

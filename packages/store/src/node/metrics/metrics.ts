@@ -27,6 +27,11 @@ export const storeMetrics = [
     help: 'Commands in flight on this node as the leader, at most `maxPendingCommands`',
   },
   {
+    name: 'store_deferred_commands',
+    kind: 'gauge',
+    help: 'Those of the pending commands that wait until their callers have collected earlier large results',
+  },
+  {
     name: 'store_snapshot_offset',
     kind: 'gauge',
     help: 'Offset of the last snapshot that was taken or loaded',

@@ -16,7 +16,12 @@ export class StoreMeter {
   constructor(metrics: StoreMetrics, clock: Clock, logger: Logger) {
     this.#metrics = guardedMetrics(metrics, logger)
     this.#clock = clock
-    for (const gauge of ['store_offset', 'store_waiting_commands', 'store_pending_commands'] as const)
+    for (const gauge of [
+      'store_offset',
+      'store_waiting_commands',
+      'store_pending_commands',
+      'store_deferred_commands',
+    ] as const)
       this.set(gauge, 0)
   }
 

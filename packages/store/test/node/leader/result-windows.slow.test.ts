@@ -27,7 +27,16 @@ async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name
     return large
   })
   const text = 'x'.repeat(inputBytes)
-  const store = await openStore({ rows, tickets, get, take }, { path: t.testdir(), maxPendingCommands })
+  const gauges: Record<string, number> = {}
+  const metrics = {
+    set: (gauge: string, value: number) => void (gauges[gauge] = value),
+    add() {},
+    record() {},
+  }
+  const store = await openStore(
+    { rows, tickets, get, take },
+    { path: t.testdir(), maxPendingCommands, metrics },
+  )
   t.teardown(() => store.close())
   await store.execute.get({ id: -1, text })
   executed.length = 0
@@ -50,7 +59,7 @@ async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name
       left = left.filter((_, index) => kinds[index] === 'pending')
     }
   }
-  return { store, node, executed, writing, ask, collect }
+  return { store, node, executed, writing, gauges, ask, collect }
 }
 
 t.test('callers that collect nothing take limited room, and lock out no other', async (t) => {
@@ -59,6 +68,17 @@ t.test('callers that collect nothing take limited room, and lock out no other', 
   await sleep(systemClock, 1_000)
   t.ok(executed.length < 450, `${executed.length} of 600 were executed`)
   t.same(await ask(4, [0]), ['answered'])
+})
+
+t.test('a gauge shows the commands that wait for room', async (t) => {
+  const { executed, gauges, ask, collect } = await setUp(t)
+  t.equal(gauges['store_deferred_commands'], 0)
+  await ask(1, range(0, 150))
+  await sleep(systemClock, 1_000)
+  t.ok(executed.length < 150)
+  t.equal(gauges['store_deferred_commands'], 150 - executed.length)
+  await collect(1, range(0, 150))
+  t.equal(gauges['store_deferred_commands'], 0)
 })
 
 t.test('a deferred command returns to its caller, but not in a hot loop', async (t) => {
