@@ -1132,6 +1132,9 @@ importers:
       '@quorate/transport':
         specifier: workspace:^
         version: link:../transport
+      '@quorate/transport-tcp':
+        specifier: workspace:^
+        version: link:../transport-tcp
       commander:
         specifier: 'catalog:'
         version: 14.0.3

@@ -235,6 +235,13 @@ const clientReachNames = [
   'orderlyRestarts',
   'clientReads',
   'eventsDelivered',
+  'runsThatDeferred',
+  'runsThatClosedGates',
+  'runsWithBackpressure',
+  'burstsThroughRelays',
+  'clientsStoppedReading',
+  'queuesOverflowed',
+  'heartbeatsBesideBursts',
 ] as const
 
 /** What happens only where there are controllers and brokers. */

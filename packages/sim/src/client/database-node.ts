@@ -34,7 +34,7 @@ export class DatabaseNode {
     const clock = (this.#clock = ports.clock)
     site.trace(id, 'start', `on a shared log with the id ${this.#storeId}`)
     const shared = { ...this.#database.connect(clock, () => 'healthy'), storeId: this.#storeId }
-    const transport = networkTransport(site.network.channel(id, clock, 'rpc'), () => undefined)
+    const transport = networkTransport(site.network.channel(id, clock, 'rpc'), clock, () => undefined)
     const run = async (): Promise<void> => {
       this.store = await open({
         ...ports,

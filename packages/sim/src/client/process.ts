@@ -25,7 +25,11 @@ export class ClientProcess {
     const ports = site.portsOf(id, (code) => {
       if (code === 'STORE_NODE_BEHIND') this.warnedMs = site.time.nowMs
     })
-    const inner = networkTransport(site.network.channel(id, ports.clock, 'rpc'), () => (this.sent += 1))
+    const inner = networkTransport(
+      site.network.channel(id, ports.clock, 'rpc'),
+      ports.clock,
+      () => (this.sent += 1),
+    )
     const transport: Transport = {
       listen: (...listener) => inner.listen(...listener),
       connect: (address, options) => {

@@ -10,7 +10,7 @@ export class Quorum {
   readonly #site: Site
   #voters: Voter[]
 
-  constructor(site: Site, kind: Pick<Membership, 'hasHistory'> = {}) {
+  constructor(site: Site, kind: Pick<Membership, 'hasHistory' | 'link' | 'open'> = {}) {
     const founders = site.voterIds
     this.#site = site
     this.#voters = founders.map((id) => new Voter(site, id, { ...kind, founders }))

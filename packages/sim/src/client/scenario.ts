@@ -53,16 +53,7 @@ export async function runClients(seed: number, print?: (line: string) => void): 
   await checkIdle(stage)
   await checkBackendMoves(stage)
   await checkRollingRestart(site)
-  return {
-    seed,
-    profile: 'sessions',
-    voters: site.voterIds.length,
-    observers: 0,
-    virtualMs: site.time.nowMs,
-    events: site.events.events,
-    traceHash: site.events.hash,
-    reach: site.reach,
-  }
+  return site.report(seed)
 }
 
 function peersOf({ random, voterIds }: Site): NodeId[] {

@@ -7,6 +7,7 @@ import { SimulatedNetwork } from '../machine/network.ts'
 import { NodeClock } from '../machine/node-clock.ts'
 import { VirtualTime } from '../machine/virtual-time.ts'
 import { noReach } from '../reach.ts'
+import type { ScenarioReport } from '../scenario/scenario.ts'
 import { Trace, type TraceKind } from '../trace.ts'
 
 export const clusterId = 'simulated'
@@ -73,6 +74,20 @@ export class Site {
     )
     if (await this.run(60_000, () => isDone)) return work
     throw new Violation('a healed majority makes progress', `${what} does not finish`)
+  }
+
+  report(seed: number): ScenarioReport {
+    const { voterIds, time, events, reach } = this
+    return {
+      seed,
+      profile: 'sessions',
+      voters: voterIds.length,
+      observers: 0,
+      virtualMs: time.nowMs,
+      events: events.events,
+      traceHash: events.hash,
+      reach,
+    }
   }
 
   /** Drops all messages between `id` and `others`, until the network heals. */

@@ -14,9 +14,9 @@ import {
   type RaftTransport,
   type StateMachine,
 } from '@quorate/raft'
-import { openStore, type Store, type StoreAuthorization, type StoreOptions } from '@quorate/store'
+import { openStore, type Store, type StoreAuthorization } from '@quorate/store'
 import { engineOf, StoreNode } from '@quorate/store/internal'
-import { openLink, RaftOrdering } from '@quorate/store/testing'
+import { type LinkOptions, openLink, RaftOrdering } from '@quorate/store/testing'
 import { networkTransport } from '../machine/network-transport.ts'
 import type { NodeClock } from '../machine/node-clock.ts'
 import { indexPlaceOf } from '../store/index-disk.ts'
@@ -31,9 +31,19 @@ export interface Membership {
   readonly clusterId?: string
   /** Whether the store has a permanent history, in place of an authorization. @default false */
   readonly hasHistory?: boolean
+  /** Replaces the network of its commands. */
+  readonly link?: (id: NodeId, clock: NodeClock) => Partial<LinkOptions>
+  /** Opens its store. @default `openStore` of the journal */
+  readonly open?: (id: NodeId, options: VoterOptions) => Promise<Store<Journal>>
 }
 
-const limits = {
+type VoterOptions = ReturnType<Site['portsOf']> & {
+  readonly log: RaftOrdering
+  readonly authorization: StoreAuthorization
+}
+
+/** For a node that `openStore` does not make. */
+export const nodeLimits = {
   maxPendingCommands: 2_000,
   maxBatchBytes: 65_536,
   maxSteps: 100,
@@ -72,7 +82,8 @@ export class Voter {
    */
   start(
     slowMs = 0,
-    open = (options: StoreOptions): Promise<Store<Journal>> => openStore(journal, options),
+    open = (options: VoterOptions): Promise<Store<Journal>> =>
+      this.#membership.open?.(this.id, options) ?? openStore(journal, options),
   ): void {
     if (this.#clock !== undefined) return
     const site = this.#site
@@ -136,7 +147,7 @@ export class Voter {
       ...ports,
       engine: engineOf(journal),
       ordering,
-      limits,
+      limits: nodeLimits,
       commandTimeoutMs: 4_000,
       indexPlace: indexPlaceOf(host, ports.random, this.#site.reach),
       wantsHistory: true,
@@ -172,8 +183,9 @@ export class Voter {
         clusterId: cluster,
         peers,
         listen: `${id}`,
-        transport: networkTransport(network.channel(id, clock, 'rpc'), () => undefined),
+        transport: networkTransport(network.channel(id, clock, 'rpc'), clock, () => undefined),
         commandTimeoutMs: 4_000,
+        ...this.#membership.link?.(id, clock),
       },
       parts,
     )

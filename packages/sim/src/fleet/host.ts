@@ -34,7 +34,7 @@ export class Host {
         this.fail('a process of a fleet fails only by a fault', fields.err)
     }
     this.logger = { ...silentLogger, warn, error }
-    this.transport = networkTransport(site.network.channel(id, this.clock, 'rpc'), (frame) =>
+    this.transport = networkTransport(site.network.channel(id, this.clock, 'rpc'), this.clock, (frame) =>
       this.onSent(frame),
     )
   }

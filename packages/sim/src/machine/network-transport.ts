@@ -1,4 +1,4 @@
-import { raceSignal } from '@quorate/base'
+import { type Clock, raceSignal, sleep } from '@quorate/base'
 import type { DeliveryError } from '@quorate/raft'
 import {
   type Connection,
@@ -7,7 +7,9 @@ import {
   type Transport,
   TransportError,
 } from '@quorate/transport'
+import { largeResultBytes, responseGate } from '@quorate/transport/internal'
 import type { Channel } from './network.ts'
+import { type ResponseQueue, responseQueues } from './response-queues.ts'
 
 /** A frame on a connection. Without `frame`, it opens the connection. */
 export interface Segment {
@@ -18,28 +20,42 @@ export interface Segment {
 /** Milliseconds without a response after which a connection breaks, as TCP's does. */
 const timeoutMs = 120_000
 
+/** The rate at which large responses leave the queue of a connection. */
+const bytesPerMs = 100_000
+
 const nothing = (): Promise<void> => Promise.resolve()
 
 /**
  * The transport of one process over the simulated network, for the real RPC clients and servers. An address is a node's id.
+ * Its connections have the gate of `tcp()`, with the default limits.
  *
  * @param onSent - called after each request has left
  */
 export function networkTransport(
   channel: Channel<Segment, Uint8Array | 'reset'>,
+  clock: Clock,
   onSent: (frame: Uint8Array) => void,
 ): Transport {
   return {
     async listen(address, handler) {
-      const contexts = new Map<symbol, RequestContext>()
+      const contexts = new Map<symbol, RequestContext & { readonly queue: ResponseQueue }>()
+      const openQueue = responseQueues(clock)
       const stop = channel.serve(async ({ connection, frame }) => {
         if (frame === undefined) {
-          const peer = { remoteAddress: 'client', trust() {}, disconnect: () => contexts.delete(connection) }
-          contexts.set(connection, { peer, signal: new AbortController().signal })
+          const disconnect = (): void => void contexts.delete(connection)
+          const queue = openQueue({ ended: false, fail: disconnect })
+          const peer = { remoteAddress: 'client', trust() {}, disconnect, [responseGate]: queue.gate }
+          contexts.set(connection, { peer, queue, signal: new AbortController().signal })
           return new Uint8Array()
         }
         const context = contexts.get(connection)
-        return context === undefined ? 'reset' : bytesOf(await handler(frame, context))
+        if (context === undefined) return 'reset'
+        const response = bytesOf(await handler(frame, context))
+        if (response.length < largeResultBytes) return response
+        context.queue.change(response.length)
+        await sleep(clock, context.queue.queuedBytes / bytesPerMs)
+        context.queue.change(-response.length)
+        return response
       })
       const close = async (): Promise<void> => stop()
       return { address, drain: nothing, close, [Symbol.asyncDispose]: close }
@@ -87,6 +103,6 @@ function disconnected(): TransportError {
   return new TransportError('TRANSPORT_DISCONNECTED', 'the connection was reset')
 }
 
-function bytesOf(frame: OutgoingFrame): Uint8Array {
+export function bytesOf(frame: OutgoingFrame): Uint8Array {
   return new Uint8Array(frame instanceof Uint8Array ? frame : Buffer.concat(frame))
 }

@@ -3,6 +3,7 @@ import type { NetworkPartitionName } from '../brokers/network-partitions.ts'
 import { parted } from '../brokers/parted.ts'
 import { swarmOfBrokers, swarmOfParted, swarmOfPowerCuts, swarmOfRecords } from '../brokers/swarm.ts'
 import { addReach, type Reach } from '../reach.ts'
+import { runBursts } from '../client/bursts/scenario.ts'
 import { runClients } from '../client/scenario.ts'
 import { instances } from '../coordination/instances.ts'
 import { runFleet } from '../fleet/scenario.ts'
@@ -33,7 +34,15 @@ async function runStores(seed: number, print?: (line: string) => void): Promise<
   const printing = print && { print }
   const first = hasHandlerFaults(seed) ? await runScenario(seed, { ...handlers, ...printing }) : undefined
   const report = await runScenario(seed, { ...storeSwarm, ...printing })
-  if (first === undefined) return report
+  return first === undefined ? report : joined(first, report)
+}
+
+/** A seed of the clients first runs their bursts, in a cluster with small limits. */
+async function runAllClients(seed: number, print?: (line: string) => void): Promise<ScenarioReport> {
+  return joined(await runBursts(seed, print), await runClients(seed, print))
+}
+
+function joined(first: ScenarioReport, report: ScenarioReport): ScenarioReport {
   addReach(report.reach, first.reach)
   return {
     ...report,
@@ -52,7 +61,8 @@ export const applications = {
   drills: { instead: runDrillAlone },
   'shared-log': { instead: runOnSharedLog },
   instances: { application: instances, configure: swarmOfInstances },
-  client: { instead: runClients },
+  client: { instead: runAllClients },
+  bursts: { instead: runBursts },
   fleet: { instead: runFleet },
   brokers: { application: brokers, configure: withLimitedLinks(swarmOfBrokers, linkChoices.brokers) },
   'lone-broker': runOf('lone-broker'),

@@ -29,8 +29,9 @@ export function nodeCaller(
     engine,
     () => meter?.add('store_forwarded_commands', 1),
     () => tracer.wantsTimes,
-    limits,
+    limits.maxFrameBytes,
     clock,
+    limits.backpressure,
   )
   return new Caller({
     clock,

@@ -1,7 +1,7 @@
 import type { Clock } from '@quorate/base'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
-import type { ExecutorLimits } from '../leader/executor-options.ts'
+import type { BackpressureLimits } from '../../protocol/backpressure-limits.ts'
 import { Forwarder } from '../../client/calls/forwarder.ts'
 
 /** Forwards a node's commands to the leader, each on the path that its definition selects. */
@@ -10,8 +10,9 @@ export function forwardThrough(
   { commands }: Pick<Machine, 'commands'>,
   onForwarded: () => void,
   wantsTimes: () => boolean,
-  { maxFrameBytes, backpressure }: Pick<ExecutorLimits, 'maxFrameBytes' | 'backpressure'>,
+  maxFrameBytes: number | undefined,
   clock: Clock,
+  backpressure: BackpressureLimits | undefined,
 ): Pick<Forwarder, 'forward' | 'close'> {
   const usual = new Forwarder(
     (leaderId, message) => ordering.ask(leaderId, message),
