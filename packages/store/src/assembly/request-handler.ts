@@ -13,6 +13,7 @@ import {
 import { unwrapped } from '../protocol/system-requests.ts'
 import type { State } from '../state-machine/image/state.ts'
 import { type BuiltInParts, type BuiltInRequest, builtInRequests } from './built-in-requests.ts'
+import type { HeldRequests } from '../node/leader/held-requests.ts'
 import type { LeaderTerm } from '../node/leader/leader-term.ts'
 import { nodeNotReady } from '../protocol/not-executed.ts'
 import type { StoreMeter } from '../node/metrics/store-meter.ts'
@@ -65,7 +66,13 @@ export class RequestHandler {
 
   /** See `BundleOptions`. */
   readonly onSent = (requests: readonly CommandRequest[], replies: readonly BundledReply[]): void =>
-    this.#options.term()?.executor.results.sent(requests, replies)
+    this.#options.term()?.executor.sent(requests, replies)
+
+  /** Undefined unless this node leads the term of `request`. */
+  heldFor(request: CommandRequest): HeldRequests | undefined {
+    const term = this.#options.term()
+    return term?.number === request.term ? term.executor.held : undefined
+  }
 
   #read(request: CommandRequest, asker: Asker | undefined, room: ResponseRoom): Reply | Promise<Reply> {
     const { engine, loading, state } = this.#options
@@ -116,6 +123,8 @@ export class RequestHandler {
     // The name of a read is unknown here. Its rights do not cover the options of a command, such as a condition.
     const builtIn = found?.runsOn === 'leader' ? found : undefined
     const refusal = this.#guard?.refusal(request, asker, builtIn)
+    // A number is never refused. Its caller sends the whole command, and gets the refusal for that.
+    if (refusal !== undefined && given.isRestored) return recipient.resolve(notLeader)
     if (refusal !== undefined) return recipient.resolve(this.#unlessCommitted(request, refusal))
     const term = this.#options.term()
     if (term?.number !== request.term) return recipient.resolve({ kind: 'not-leader' })

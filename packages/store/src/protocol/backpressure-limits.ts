@@ -2,13 +2,13 @@
 export interface BackpressureLimits {
   /** The unsent results of one session. Four frames by default, so that the deferred commands of a distant caller run before their responses are due. */
   readonly sessionBytes: number
-  /** The unsent results of all sessions. */
+  /** The unsent results of all sessions. The requests that are held for their numbers may take as much again. */
   readonly totalBytes: number
   /** What a session may have however much the others hold. A caller that does not read therefore blocks no other. */
   readonly ownBytes: number
   /** The result of a write counts this many times. It is also replicated and kept in snapshots, and other writes commit after it. */
   readonly writtenWeight: number
-  /** A session that has asked for nothing for this long gives up its room. */
+  /** A session that has asked for nothing for this long gives up its room, and so does a held request. */
   readonly abandonedMs: number
   /** The results that a leader retains after it has sent them. */
   readonly sentBytes: number

@@ -1,4 +1,5 @@
 import { type Api, type BodyCodec, defineApi } from '@quorate/transport'
+import { hasNumbers } from './messages/command-messages.ts'
 
 /** A message of a store on its way to one of its nodes. */
 export interface Delivery {
@@ -105,11 +106,26 @@ export const executeApi: Api<Delivery, Uint8Array> = defineApi({
   versions: [{ request: delivery, response: plainBytes }],
 })
 
-/** {@link executeApi} with its version 1, which only clients need. */
+/** From this version on, a message may have numbers in place of commands. Its bytes are otherwise those of version 1. */
+export const numbersVersion = 2
+
+/** {@link executeApi} with all its versions. */
 export const taggedExecuteApi: Api<Delivery, TaggedResponse> = defineApi({
   ...executeApi,
   versions: [
     { request: delivery, response: untagged },
     { request: deliveryToStore, response: tagged },
+    { request: deliveryToStore, response: tagged },
   ],
 })
+
+const numberedExecuteApi: Api<Delivery, TaggedResponse> = defineApi({
+  ...executeApi,
+  minVersion: numbersVersion,
+  versions: taggedExecuteApi.versions.slice(numbersVersion),
+})
+
+/** The API that carries `message`. If the connection now leads to an earlier release, a message with numbers fails without being sent. */
+export function executeApiFor(message: Uint8Array): Api<Delivery, TaggedResponse> {
+  return hasNumbers(message) ? numberedExecuteApi : taggedExecuteApi
+}

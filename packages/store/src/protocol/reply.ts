@@ -22,6 +22,10 @@ export interface CommandRequest {
   readonly options?: Call | undefined
   /** The caller reports a slow command itself, and so wants the {@link LeaderTimes}. */
   readonly wantsTimes?: boolean | undefined
+  /** Only its sequence is sent, because the leader holds the rest. See `HeldRequests`. */
+  readonly isNumber?: true
+  /** The leader has restored it from such a number. */
+  readonly isRestored?: true
   /** These two are not sent: the leader takes them from the input. See `unwrapped`. */
   readonly advance?: Advance | undefined
   readonly timeMs?: number | undefined

@@ -11,15 +11,22 @@ export interface ReturnPath {
   readonly context: Pick<RequestContext, 'signal'>
 }
 
-/** Handles a message of another node or a client. */
-export type MessageHandler = (message: Uint8Array, asker?: Asker, path?: ReturnPath) => Promise<Uint8Array>
+/** Handles a message of another node or a client. @param takesNumbers - its sender can ask for a pending reply by number */
+export type MessageHandler = (
+  message: Uint8Array,
+  asker?: Asker,
+  path?: ReturnPath,
+  takesNumbers?: boolean,
+) => Promise<Uint8Array>
 
 /** Keeps a request for the leader behind the results that wait for room. Its client would take them for lost, and get each twice. */
 export function behindResults(handler: MessageHandler): MessageHandler {
-  return (message, asker, path) =>
+  return (message, asker, path, takesNumbers) =>
     message[0] === messageType.leader && path?.gate.holdsResults === true
-      ? path.gate.wait(afterOthers, path.context.signal, true).then(() => handler(message, asker, path))
-      : handler(message, asker, path)
+      ? path.gate
+          .wait(afterOthers, path.context.signal, true)
+          .then(() => handler(message, asker, path, takesNumbers))
+      : handler(message, asker, path, takesNumbers)
 }
 
 /** Undefined if the transport does not tell when it has room. */

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { assert, property, uint8Array } from 'fast-check'
 import t from 'tap'
 import {
@@ -6,6 +7,9 @@ import {
   decodeRequests,
   encodeReplies,
   encodeRequests,
+  held,
+  numberOf,
+  pending,
 } from '../../src/protocol/messages/command-messages.ts'
 
 const session = { id: 9, bornAt: 4 }
@@ -67,4 +71,24 @@ t.test('version 2 asks for the times of the leader, and its bytes never change',
     [request, response],
   )
   t.same([decodeRequests(request!), decodeReplies(response!)], [[{ ...command, wantsTimes: true }], replies])
+})
+
+t.test('versions 3 and 4 have numbers, and the bytes of their fixture', async (t) => {
+  const command = { term: 3, session, acknowledged: 1, sequence: 3, command: 'a', input: Buffer.of(7) }
+  const requests = [numberOf({ ...command, sequence: 2 }), command]
+  for (const isTimed of [false, true]) {
+    const [request, response] = ['request', 'response'].map((name) =>
+      readFileSync(new URL(`../fixtures/commands-3/${name}`, import.meta.url)).fill(isTimed ? 4 : 3, 0, 1),
+    )
+    const encoded = [encodeRequests(requests, isTimed), encodeReplies([held, pending], isTimed)]
+    t.same(
+      encoded.map((bytes) => Buffer.from(bytes)),
+      [request, response],
+    )
+    t.same(
+      decodeRequests(request!),
+      requests.map((each) => ({ ...each, wantsTimes: isTimed || undefined })),
+    )
+    t.same(decodeReplies(response!), [held, pending])
+  }
 })

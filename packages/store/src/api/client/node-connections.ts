@@ -1,6 +1,6 @@
 import { type Address, type RpcClient, RpcError, type Transport } from '@quorate/transport'
 import { clientClosed } from '../../client/calls/node-errors.ts'
-import { taggedExecuteApi, type TaggedResponse, unknownCluster } from '../../protocol/command-api.ts'
+import { executeApiFor, type TaggedResponse, unknownCluster } from '../../protocol/command-api.ts'
 
 /** Dependencies of {@link NodeConnections}. */
 export interface NodeConnectionsOptions {
@@ -69,7 +69,7 @@ export class NodeConnections {
     this.#clients.set(address, client)
     try {
       const request = { clusterId: this.#clusterId, storeId, message }
-      return await client.request(taggedExecuteApi, request, { timeoutMs })
+      return await client.request(executeApiFor(message), request, { timeoutMs })
     } catch (error) {
       this.#assertOpen()
       throw error

@@ -39,7 +39,7 @@ export async function serveClients(
   const id = (): string | undefined => identity?.directoryId ?? sharedStoreId(ordering)
   return () =>
     link.serve(
-      async (message, asker, path) => {
+      async (message, asker, path, takesNumbers) => {
         if (message[0] === messageType.members) return noMembers
         const leadership = node.leadership ?? { term: 0, leaderId: undefined, isOwn: false }
         const leader = {
@@ -49,7 +49,8 @@ export async function serveClients(
           ask: turns?.relay.bind(turns) ?? ordering.ask.bind(ordering),
         }
         const endsTurn = turns !== undefined && leadership.isOwn && termOf(message) === leadership.term
-        const response = (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker, path)
+        const response =
+          (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker, path, takesNumbers)
         if (endsTurn) return response.finally(() => turns.endTurn())
         return id() !== undefined && asksForStore(message)
           ? encodeLocated(message, await response, {

@@ -10,6 +10,10 @@ import {
   encodeReplies,
   encodeRequests,
   handedOn,
+  hasNumbers,
+  held,
+  pending,
+  termOf,
 } from '../../protocol/messages/command-messages.ts'
 import { asksForBound, asksForTakeover, encodeLeader } from '../../protocol/messages/leader-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
@@ -62,6 +66,8 @@ export function answerClient(
     case messageType.onBehalf:
       return undefined
     default:
+      // The leader of another term may be of an earlier release. This node then asks for the whole commands.
+      if (hasNumbers(message) && termOf(message) !== term) return undefined
       return isOwn || leaderId === undefined ? undefined : handOn(leader, leaderId, message, asker)
   }
 }
@@ -76,7 +82,7 @@ async function handOn(
   const maxBytes = payloadBytes(leader.maxFrameBytes)
   if (bundle.length <= maxBytes) return requestFromLeader(leader, leaderId, handedOn(bundle, asker))
   const requests = decodeRequests(bundle)
-  const replies: BundledReply[] = requests.map(() => ({ kind: 'pending' }))
+  const replies: BundledReply[] = requests.map(({ isNumber }) => (isNumber ? held : pending))
   const sent: number[] = []
   let left = maxBytes
   for (const [index, request] of requests.entries()) {

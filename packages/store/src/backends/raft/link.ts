@@ -22,11 +22,18 @@ import { requiredPermissions } from '../../protocol/messages/required-permission
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import type { CommandLink } from './raft-options.ts'
 import type { ClientListener } from './client-listener.ts'
-import { type Delivery, executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
+import {
+  type Delivery,
+  executeApi,
+  executeApiFor,
+  numbersVersion,
+  taggedExecuteApi,
+} from '../../protocol/command-api.ts'
 import { fitResponse } from '../../protocol/messages/fit-response.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
 import { decodeMembersRequest } from '../../protocol/messages/members-message.ts'
-import { messageType } from '../../protocol/messages/message-type.ts'
+import { withoutNumbers } from '../../protocol/messages/command-messages.ts'
+import { isBundle, messageType } from '../../protocol/messages/message-type.ts'
 
 /** Options of {@link openLink}. */
 export interface LinkOptions {
@@ -113,7 +120,10 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
         ...(address && { reachedAt: address, isUnadvertised }),
         ...(own && { maxFrameBytes: own.maxFrameBytes ?? Infinity }),
       }
-      const response = await answer(request.message, asker, returnPathOf(context))
+      const takesNumbers = version >= numbersVersion
+      const given = await answer(request.message, asker, returnPathOf(context), takesNumbers)
+      // The leader responds to a relay in the relay's version.
+      const response = takesNumbers || !isBundle(request.message) ? given : withoutNumbers(given)
       const message = fitResponse(request.message, response, (own ?? transport).maxFrameBytes)
       return { message, votersTag: version > 0 ? (store?.votersTag?.() ?? 0) : 0 }
     })
@@ -156,8 +166,9 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
     quorum,
     maxFrameBytes: transport.maxFrameBytes,
     address: server?.address,
-    ask: (to, message, { timeoutMs } = { timeoutMs: commandTimeoutMs }) =>
-      quorum.client(to).request(executeApi, { clusterId, message }, { timeoutMs }),
+    ask: async (to, message, { timeoutMs } = { timeoutMs: commandTimeoutMs }) =>
+      (await quorum.client(to).request(executeApiFor(message), { clusterId, message }, { timeoutMs }))
+        .message,
     serve: (given, served) => {
       answer = behindResults(given)
       store = served

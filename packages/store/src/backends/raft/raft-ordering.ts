@@ -46,6 +46,7 @@ import { orderedIn, readRaftLog } from './read-raft-log.ts'
 import { replay } from './replay.ts'
 import { isCommittedLost, resetAdvice, withResetAdvice } from './restore-watch.ts'
 import { mayHaveMajority, mayRun } from './running-voters.ts'
+import { hasNumbers } from '../../protocol/messages/command-messages.ts'
 import { isBundle, messageType } from '../../protocol/messages/message-type.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import { reportHealth } from '../../problems/backend-health.ts'
@@ -247,7 +248,9 @@ export class RaftOrdering implements Ordering {
   }
 
   async askWithFetch(leaderId: NodeId, request: Uint8Array): Promise<Uint8Array> {
-    if (!isObserver(this.raft) || request.length > maxAttachmentBytes) return this.ask(leaderId, request)
+    // An attachment has no version that would keep numbers from an earlier release.
+    if (!isObserver(this.raft) || request.length > maxAttachmentBytes || hasNumbers(request))
+      return this.ask(leaderId, request)
     const answer = await this.raft.attachments.send(leaderId, request)
     return answer.length > 0 ? answer : this.ask(leaderId, request).catch(afterExecution)
   }
@@ -256,7 +259,7 @@ export class RaftOrdering implements Ordering {
     this.#answer = answer
     this.#raft?.attachments.serve(inAttachments(answer))
     const { link, peers = {} } = this.#options
-    const respond: MessageHandler = async (request, asker, path) => {
+    const respond: MessageHandler = async (request, asker, path, takesNumbers) => {
       // Other nodes already name this one. If it refused commands now, later ones would overtake their retries.
       if (isBundle(request) && this.#isAboutToLead) await this.#nextLeadership.promise
       const answered = asker && answerClient(request, asker, this.#leader)
@@ -269,7 +272,7 @@ export class RaftOrdering implements Ordering {
             await answerOnLeader(this.raft, peers, decodeMembersRequest(request), this.#options.isExempt),
           )
         default:
-          return answer(request, asker, path)
+          return answer(request, asker, path, takesNumbers)
       }
     }
     const locate = async (request: Uint8Array, asker?: Asker): Promise<Uint8Array> => {
@@ -289,10 +292,14 @@ export class RaftOrdering implements Ordering {
         offset,
       })
     }
-    link?.serve((request, asker, path) => (asksForStore(request) ? locate : respond)(request, asker, path), {
-      id: () => this.#raft?.status().quorumId,
-      votersTag: () => (this.#raft === undefined ? 0 : tagOf(this.#raft.status().voters)),
-    })
+    link?.serve(
+      (request, asker, path, takesNumbers) =>
+        (asksForStore(request) ? locate : respond)(request, asker, path, takesNumbers),
+      {
+        id: () => this.#raft?.status().quorumId,
+        votersTag: () => (this.#raft === undefined ? 0 : tagOf(this.#raft.status().voters)),
+      },
+    )
   }
 
   /** @param end - the end of the log at the time of the call */

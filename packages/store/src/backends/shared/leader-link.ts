@@ -10,7 +10,7 @@ import {
   type Transport,
   TransportError,
 } from '@quorate/transport'
-import { executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
+import { executeApiFor, numbersVersion, taggedExecuteApi } from '../../protocol/command-api.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
 import { behindResults, type MessageHandler, returnPathOf } from '../../protocol/return-path.ts'
 
@@ -66,7 +66,11 @@ export class LeaderLink {
       if (this.#answer === undefined) throw nodeNotReady('the node is starting')
       if (storeId !== undefined && storeId !== this.#options.storeId())
         throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this node belongs to another store')
-      return { message: await this.#answer(message, undefined, returnPathOf(context)), votersTag: 0 }
+      const takesNumbers = context.version >= numbersVersion
+      return {
+        message: await this.#answer(message, undefined, returnPathOf(context), takesNumbers),
+        votersTag: 0,
+      }
     })
     // Any peer can send malformed requests at any rate.
     const logger = limitRepeats(this.#options.logger, clock)
@@ -96,12 +100,12 @@ export class LeaderLink {
       })
     }
     try {
-      const response = await this.#client.request(executeApi, {
+      const response = await this.#client.request(executeApiFor(message), {
         clusterId: recipient(store, leaderId),
         message,
       })
       this.isBroken = false
-      return response
+      return response.message
     } catch (error) {
       this.isBroken = isUnreachable(error)
       throw error

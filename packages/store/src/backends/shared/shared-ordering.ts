@@ -301,8 +301,8 @@ class SharedOrdering implements Ordering {
   }
 
   serve(answer: MessageHandler): void {
-    this.#link.serve(async (request, asker, path) => {
-      if (request[0] !== messageType.leader) return answer(request, asker, path)
+    this.#link.serve(async (request, asker, path, takesNumbers) => {
+      if (request[0] !== messageType.leader) return answer(request, asker, path, takesNumbers)
       if (asksForStore(request)) return this.#locate(request, answer)
       return isMarkQuestion(request) ? this.#answerMark(decodeMarkQuestion(request)) : this.#nameLeader()
     })

@@ -2,7 +2,13 @@ import { type Cancel, type Clock, systemClock, Turn } from '@quorate/base'
 import { largeResultBytes } from '@quorate/transport/internal'
 import { type BackpressureLimits, backpressureLimits } from '../../protocol/backpressure-limits.ts'
 import { payloadBytes } from '../../protocol/frame-limit.ts'
-import { type BundledReply, decodeRequests, encodeReplies } from '../../protocol/messages/command-messages.ts'
+import {
+  type BundledReply,
+  decodeRequests,
+  encodeReplies,
+  held,
+  pending,
+} from '../../protocol/messages/command-messages.ts'
 import type { Bundle, CommandRequest, Deferral, Recipient, Reply } from '../../protocol/reply.ts'
 import type { ReturnPath } from '../../protocol/return-path.ts'
 
@@ -12,11 +18,13 @@ export interface BundleOptions {
   readonly path?: ReturnPath | undefined
   readonly clock: Clock
   readonly limits?: BackpressureLimits | undefined
+  /** Keeps a request that has no reply yet. @returns whether its caller may ask again by number */
+  readonly hold?: (request: CommandRequest) => boolean
+  /** The request that was kept for a number. */
+  readonly restore?: (number: CommandRequest) => CommandRequest | undefined
   /** Called with the replies of the response, in the order of their requests. */
   readonly onSent?: (requests: readonly CommandRequest[], replies: readonly BundledReply[]) => void
 }
-
-const pending: BundledReply = { kind: 'pending' }
 
 /** Collects the replies to one message of a `Forwarder`. A large result is copied only into the response that carries it. */
 class BundleResponse implements Bundle {
@@ -39,7 +47,7 @@ class BundleResponse implements Bundle {
     respond: (response: Uint8Array | Promise<Uint8Array>) => void,
   ) {
     this.#requests = requests
-    this.#replies = requests.map(() => pending)
+    this.#replies = requests.map(() => held)
     this.#options = options
     this.#respond = respond
   }
@@ -48,7 +56,7 @@ class BundleResponse implements Bundle {
     return this.#options.path !== undefined
   }
 
-  set(index: number, reply: Reply): void {
+  set(index: number, reply: BundledReply): void {
     if (this.isOver) return
     this.#replies[index] = reply
     this.#hasLarge ||= reply.kind === 'answered' && reply.answer.length >= largeResultBytes
@@ -77,7 +85,10 @@ class BundleResponse implements Bundle {
       if (window === undefined) return
       sinceMs = Math.max(sinceMs, window.movedMs, returnedMs)
     }
-    const bytes = this.#requests.reduce((sum, { input }) => sum + input.length, 0)
+    const bytes = this.#requests.reduce(
+      (sum, { input, isRestored }) => sum + (isRestored ? 0 : input.length),
+      0,
+    )
     const leftMs = sinceMs + Math.min(maxHoldMs, minHoldMs + bytes / inputBytesPerMs) - clock.now()
     if (leftMs > 0) {
       this.#cancelWait = clock.setTimer(Math.ceil(leftMs), () => this.#returnIfStalled())
@@ -98,8 +109,11 @@ class BundleResponse implements Bundle {
   }
 
   #encode(): Uint8Array {
-    const { path, onSent } = this.#options
+    const { path, hold, onSent } = this.#options
     if (this.#hasLarge) this.#fit()
+    this.#replies.forEach((reply, index) => {
+      if (reply === held && hold?.(this.#requests[index]!) !== true) this.#replies[index] = pending
+    })
     const response = encodeReplies(this.#replies, this.#requests[0]!.wantsTimes)
     if (this.#hasLarge) path?.gate.count(response.length)
     onSent?.(this.#requests, this.#replies)
@@ -117,7 +131,7 @@ class BundleResponse implements Bundle {
       if (reply.kind !== 'answered') continue
       bytes += reply.answer.length + 32
       if (reply.answer.length < largeResultBytes) continue
-      if (bytes > maxBytes && !isFirst) this.#replies[index] = pending
+      if (bytes > maxBytes && !isFirst) this.#replies[index] = held
       isFirst = false
     }
   }
@@ -131,7 +145,7 @@ class BundleResponse implements Bundle {
 
 /**
  * Responds to a message of a `Forwarder` as soon as one of its commands has a reply, with all replies so far. The sender
- * asks again for the others, which costs only the message.
+ * asks again for the others, which costs only the message. For a number that this node cannot serve, it asks for the whole command.
  *
  * @throws RangeError for a malformed message
  */
@@ -140,12 +154,15 @@ export async function answerForwarded(
   answer: (request: CommandRequest, recipient: Recipient, bundle: Bundle) => void,
   options: BundleOptions = { clock: systemClock },
 ): Promise<Uint8Array> {
-  const requests = decodeRequests(bytes)
+  const requests = decodeRequests(bytes).map((sent) => (sent.isNumber && options.restore?.(sent)) || sent)
   if (requests.length === 0) return encodeReplies([])
   return new Promise((respond, reject) => {
     const bundle = new BundleResponse(requests, options, respond)
-    requests.forEach((request, index) =>
-      answer(request, { resolve: (reply) => bundle.set(index, reply), reject }, bundle),
-    )
+    requests.forEach((request, index) => {
+      if (request.isNumber) return bundle.set(index, pending)
+      const resolve = (reply: Reply): void =>
+        bundle.set(index, request.isRestored && reply.kind === 'not-leader' ? pending : reply)
+      answer(request, { resolve, reject }, bundle)
+    })
   })
 }

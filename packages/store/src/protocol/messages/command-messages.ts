@@ -7,10 +7,16 @@ import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { messageType } from './message-type.ts'
 
 /** A node's reply to one command of a bundle. */
-export type BundledReply = Reply | { readonly kind: 'pending' }
+export type BundledReply = Reply | { readonly kind: 'pending'; readonly isHeld?: true }
+
+/** The sender asks again, with the whole command. */
+export const pending: BundledReply = { kind: 'pending' }
+/** The sender asks again, with the number of the command. */
+export const held: BundledReply = { kind: 'pending', isHeld: true }
 
 /** With `timed`, a request asks for the leader's times, and each result in the response has them. */
-const versions = { plain: 1, timed: 2 } as const
+const versions = { plain: 1, timed: 2, numbered: 3, timedAndNumbered: 4 } as const
+const noInput = new Uint8Array()
 /** Wraps a command that has options. A leader of an earlier release refuses it, instead of ignoring them. */
 const withOptions = '.call'
 /** The same for a command that erases. Release 0.4 knows only the first. */
@@ -22,11 +28,20 @@ const scratch = new ByteWriter()
 const smallBytes = 4_096
 const small = new ByteWriter(smallBytes)
 /** The place of a kind is its number on the wire. */
-const kinds = ['answered', 'failed', 'not-leader', 'outcome-unknown', 'session-expired', 'pending'] as const
+const kinds = [
+  'answered',
+  'failed',
+  'not-leader',
+  'outcome-unknown',
+  'session-expired',
+  'pending',
+  'held',
+] as const
 
 /** Packs commands of one session and one asker that are meant for the same term. docs/formats/store-messages.md describes the bytes. */
 export function encodeRequests(requests: readonly CommandRequest[], wantsTimes = false): Uint8Array {
-  const version = wantsTimes ? versions.timed : versions.plain
+  const isNumbered = requests.some(({ isNumber }) => isNumber)
+  const version = versionOf(wantsTimes, isNumbered)
   const out = new ByteWriter(requests.reduce((sum, { input }) => sum + input.length + 32, 64))
   const [first] = requests
   if (first === undefined) return out.written()
@@ -36,12 +51,53 @@ export function encodeRequests(requests: readonly CommandRequest[], wantsTimes =
   let last = { command: first.command, bytes: Buffer.from(first.command) }
   for (const request of requests) {
     const { sequence, command, input } = withOptionsInInput(request)
-    writeVarint(out, sequence)
+    writeVarint(out, isNumbered ? 2 * sequence + (request.isNumber ? 1 : 0) : sequence)
+    if (request.isNumber) continue
     if (command !== last.command) last = { command, bytes: Buffer.from(command) }
     writeBytes(out, last.bytes)
     writeBytes(out, input)
   }
   return out.written()
+}
+
+/** Asks for the reply to `request`, which the leader holds. */
+export function numberOf({
+  term,
+  session,
+  sequence,
+  acknowledged,
+  onBehalfOf,
+  wantsTimes,
+}: Omit<CommandRequest, 'command' | 'input'>): CommandRequest {
+  return {
+    term,
+    session,
+    sequence,
+    acknowledged,
+    onBehalfOf,
+    wantsTimes,
+    command: '',
+    input: noInput,
+    isNumber: true,
+  }
+}
+
+/** Whether a message has a number in place of a command, or replies tell their caller to send one. Releases up to 0.12 read neither. */
+export function hasNumbers(message: Uint8Array): boolean {
+  if (message[0] !== messageType.onBehalf) return isNumberedVersion(message[0])
+  const reader = new VarintReader(message)
+  reader.varint()
+  for (let texts = 2; texts > 0; texts--) reader.take(reader.varint())
+  return isNumberedVersion(reader.varint())
+}
+
+/** Encoded replies for a caller that sends no numbers. */
+export function withoutNumbers(replies: Uint8Array): Uint8Array {
+  if (!hasNumbers(replies)) return replies
+  return encodeReplies(
+    decodeReplies(replies).map((reply) => (reply === held ? pending : reply)),
+    hasTimes(replies),
+  )
 }
 
 /** At least the bytes that `request` adds to a bundle. */
@@ -60,8 +116,7 @@ export function handedOn(bundle: Uint8Array, asker: Asker): Uint8Array {
 
 /** The term that a client's bundle of commands is meant for. Undefined for any other message. @throws RangeError */
 export function termOf(message: Uint8Array): number | undefined {
-  const isBundle = message[0] === versions.plain || message[0] === versions.timed
-  return isBundle ? new VarintReader(message.subarray(1)).varint() : undefined
+  return isKnownVersion(message[0]) ? new VarintReader(message.subarray(1)).varint() : undefined
 }
 
 /** Decodes and validates requests from another node. @throws RangeError */
@@ -74,12 +129,20 @@ export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
     written = reader.varint()
   }
   const wantsTimes = isTimed(written)
+  const isNumbered = isNumberedVersion(written)
   const term = reader.varint()
   const session = { id: reader.varint(), bornAt: reader.varint() }
   const acknowledged = reader.varint()
   const requests: CommandRequest[] = []
   while (reader.left > 0) {
-    const sequence = reader.varint()
+    const tagged = reader.varint()
+    const sequence = isNumbered ? Math.floor(tagged / 2) : tagged
+    if (isNumbered && tagged % 2 === 1) {
+      requests.push(
+        numberOf({ term, session, sequence, acknowledged, onBehalfOf, wantsTimes: wantsTimes || undefined }),
+      )
+      continue
+    }
     const command = reader.text()
     const input = reader.take(reader.varint())
     const call = { session, sequence, command, input, onBehalfOf }
@@ -98,9 +161,9 @@ export function encodeReplies(replies: readonly BundledReply[], isWithTimes = fa
   // Memory of its own costs a small response more than a copy does.
   const out = bytes <= smallBytes ? small : new ByteWriter(bytes)
   out.length = 0
-  writeVarint(out, isWithTimes ? versions.timed : versions.plain)
+  writeVarint(out, versionOf(isWithTimes, replies.includes(held)))
   for (const reply of replies) {
-    writeVarint(out, kinds.indexOf(reply.kind))
+    writeVarint(out, kinds.indexOf(reply === held ? 'held' : reply.kind))
     if (reply.kind === 'answered') writeBytes(out, reply.answer)
     if (reply.kind === 'answered' || reply.kind === 'session-expired') writeVarint(out, reply.offset)
     if (reply.kind === 'answered' && isWithTimes) {
@@ -124,7 +187,7 @@ export function decodeReplies(bytes: Uint8Array): BundledReply[] {
 
 /** Whether encoded replies have the leader's times. */
 export function hasTimes(replies: Uint8Array): boolean {
-  return replies[0] === versions.timed
+  return replies[0] === versions.timed || replies[0] === versions.timedAndNumbered
 }
 
 function decodeReply(reader: VarintReader, isWithTimes: boolean): BundledReply {
@@ -147,8 +210,11 @@ function decodeReply(reader: VarintReader, isWithTimes: boolean): BundledReply {
       return { kind, offset: reader.varint() }
     case 'not-leader':
     case 'outcome-unknown':
-    case 'pending':
       return { kind }
+    case 'pending':
+      return pending
+    case 'held':
+      return held
   }
   throw new RangeError(`unknown reply kind ${number}`)
 }
@@ -181,8 +247,24 @@ function writeAsker(out: ByteWriter, { principal, remoteAddress }: Asker): void 
   for (const text of [principal, remoteAddress]) writeBytes(out, Buffer.from(text))
 }
 
+/** A message has the earliest version that can express it. */
+function versionOf(isWithTimes: boolean, isNumbered: boolean): number {
+  if (isNumbered) return isWithTimes ? versions.timedAndNumbered : versions.numbered
+  return isWithTimes ? versions.timed : versions.plain
+}
+
+function isKnownVersion(written = 0): boolean {
+  return written >= versions.plain && written <= versions.timedAndNumbered
+}
+
+function isNumberedVersion(written: number | undefined): boolean {
+  return written === versions.numbered || written === versions.timedAndNumbered
+}
+
 /** @throws RangeError for an unknown version */
 function isTimed(written: number): boolean {
-  if (written === versions.plain || written === versions.timed) return written === versions.timed
-  throw new RangeError(`a message of version ${written}; this release reads up to ${versions.timed}`)
+  if (isKnownVersion(written)) return written === versions.timed || written === versions.timedAndNumbered
+  throw new RangeError(
+    `a message of version ${written}; this release reads up to ${versions.timedAndNumbered}`,
+  )
 }

@@ -1,10 +1,8 @@
 import { RpcError } from '@quorate/transport'
 import { messageBytes, resultTooLarge } from '../frame-limit.ts'
 import { failure } from '../reply.ts'
-import { type BundledReply, decodeReplies, encodeReplies, hasTimes } from './command-messages.ts'
+import { type BundledReply, decodeReplies, encodeReplies, hasTimes, pending } from './command-messages.ts'
 import { isBundle, messageType } from './message-type.ts'
-
-const pending: BundledReply = { kind: 'pending' }
 
 /**
  * Makes the response to `message` fit a frame. A larger one would break the connection, and again at each retry.
@@ -35,7 +33,7 @@ function fitReplies(response: Uint8Array, maxBytes: number): Uint8Array {
     const bytes = sizeOf(given)
     const reply = bytes <= maxBytes - replies.length ? given : shortened(given, bytes, maxBytes)
     const needed = reply === given ? bytes : sizeOf(reply)
-    if (needed > left) return pending
+    if (needed > left) return reply.kind === 'pending' ? reply : pending
     left -= needed
     return reply
   })

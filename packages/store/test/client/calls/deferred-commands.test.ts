@@ -1,18 +1,18 @@
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { Forwarder } from '../../../src/client/calls/forwarder.ts'
-import { decodeRequests, encodeReplies } from '../../../src/protocol/messages/command-messages.ts'
+import { decodeRequests, encodeReplies, held } from '../../../src/protocol/messages/command-messages.ts'
 import { Answer } from '../../../src/protocol/reply.ts'
 
 const session = { id: 1, bornAt: 0 }
 
-/** A forwarder whose requests the test responds to: with a result of some bytes for each command, or `undefined` for pending. */
+/** A forwarder whose requests the test responds to: with a result of some bytes for each command, or `undefined` for pending. It lists a number as its negative. */
 function setUp() {
   const clock = manualClock()
   const asked: number[][] = []
   const responses: ((response: Uint8Array) => void)[] = []
   const ask = (_: number, bundle: Uint8Array): Promise<Uint8Array> => {
-    asked.push(decodeRequests(bundle).map(({ sequence }) => sequence))
+    asked.push(decodeRequests(bundle).map(({ sequence, isNumber }) => (isNumber ? -sequence : sequence)))
     return new Promise((resolve) => responses.push(resolve))
   }
   const forwarder = new Forwarder(ask, undefined, undefined, clock)
@@ -22,9 +22,16 @@ function setUp() {
       forwarder.forward(1, { ...request, sequence }, { resolve() {}, reject() {} })
     await clock.advance(1)
   }
-  const respond = async (request: number, results: readonly (number | undefined)[]): Promise<void> => {
+  const respond = async (
+    request: number,
+    results: readonly (number | 'held' | undefined)[],
+  ): Promise<void> => {
     const replies = results.map((bytes) =>
-      bytes === undefined ? ({ kind: 'pending' } as const) : new Answer(new Uint8Array(bytes), 0),
+      bytes === 'held'
+        ? held
+        : bytes === undefined
+          ? ({ kind: 'pending' } as const)
+          : new Answer(new Uint8Array(bytes), 0),
     )
     responses[request]!(encodeReplies(replies))
     await clock.advance(1)
@@ -78,3 +85,13 @@ t.test(
     t.equal(asked.length, 4)
   },
 )
+
+t.test('a held command is asked for by number, and sent whole at once if the leader lacks it', async (t) => {
+  const { asked, send, respond } = setUp()
+  await send([1, 2])
+  await send([3], 100_000)
+  await respond(1, ['held'])
+  await respond(0, [10_000, 'held'])
+  await respond(2, ['held', undefined])
+  t.same(asked, [[1, 2], [3], [-2, -3], [-2, 3]])
+})
