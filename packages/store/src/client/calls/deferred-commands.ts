@@ -39,14 +39,12 @@ export class DeferredCommands<Command extends { readonly bytes: number }> {
 
   /** A request has ended without any reply. */
   returned(commands: readonly Command[], sentAt: number): void {
-    assertInvariant(this.#requests-- > 0, 'a request ends once')
     for (const command of commands) {
       this.#commands.push(command)
       this.#bytes += command.bytes
       this.#sentAt = Math.min(this.#sentAt, sentAt)
     }
-    if (this.#requests === 0 && this.#sentAt < this.#resultBytes) this.#release()
-    else this.#releaseLater()
+    this.ended(0, false)
   }
 
   /** A request has ended with a reply, or has failed. @param isRepeated - another request follows for its other commands */
