@@ -127,3 +127,61 @@ t.test('a response may fill a frame beside sixteen clients that each leave one u
   buffered.change(15.75 * frameBytes)
   t.equal(gate.roomBytes, 262_144, 'responses are small before the listener closes connections')
 })
+
+function gateOf(queuedBytes: number, turns = new ResponseTurns(), buffered = new BufferedBytes(2 ** 29)) {
+  const channel = { queuedBytes, allowsBacklog: false }
+  return new SocketGate({ channel, turns, buffered, maxWriteQueueBytes: 2 ** 26 })
+}
+
+t.test("while the listener's memory is scarce, only a short queue takes a response", async (t) => {
+  const buffered = new BufferedBytes(2 ** 29)
+  const gates = [60_000, 1_000_000].map((queuedBytes) => gateOf(queuedBytes, undefined, buffered))
+  const open = (): boolean[] => gates.map(({ isOpen }) => isOpen)
+  t.same(open(), [true, true])
+  buffered.change(100_000_000)
+  t.same(open(), [true, false])
+})
+
+t.test(
+  'a listener with too many waiting requests stops reading a socket that has many of them',
+  async (t) => {
+    const turns = new ResponseTurns()
+    const gates = [9_000, 10].map((count) => {
+      const gate = gateOf(2 ** 22, turns)
+      for (let left = count; left > 0; left--) void gate.wait(() => undefined, new AbortController().signal)
+      return gate
+    })
+    t.same(
+      gates.map(({ isFull }) => isFull),
+      [true, false],
+    )
+  },
+)
+
+t.test('thousands of small responses that have waited are not built in one turn', async (t) => {
+  const channel = { queuedBytes: 2 ** 22, allowsBacklog: false }
+  const buffered = new BufferedBytes(2 ** 29)
+  const gate = new SocketGate({ channel, turns: new ResponseTurns(), buffered, maxWriteQueueBytes: 2 ** 26 })
+  const waits = Array.from({ length: 8_000 }, () =>
+    gate.wait(() => gate.count(20), new AbortController().signal),
+  )
+  channel.queuedBytes = 0
+  gate.sent()
+  t.ok(gate.waiting > 6_000, `${gate.waiting} still wait`)
+  await Promise.all(waits)
+})
+
+t.test('the result of a command does not wait behind a burst of reads', async (t) => {
+  const channel = { queuedBytes: 2 ** 22, allowsBacklog: false }
+  const buffered = new BufferedBytes(2 ** 29)
+  const gate = new SocketGate({ channel, turns: new ResponseTurns(), buffered, maxWriteQueueBytes: 2 ** 26 })
+  const built: string[] = []
+  const { signal } = new AbortController()
+  const waits = ['read', 'command'].map((kind) =>
+    gate.wait(() => built.push(kind), signal, kind === 'command'),
+  )
+  channel.queuedBytes = 0
+  gate.sent()
+  await Promise.all(waits)
+  t.same(built, ['command', 'read'])
+})

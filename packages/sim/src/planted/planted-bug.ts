@@ -13,7 +13,15 @@ export interface Edit {
 export interface PlantedBug {
   readonly name: string
   /** @default 'raft' */
-  readonly package?: 'raft' | 'store' | 'coordination' | 'controller' | 'broker' | 'kafka' | 'transport'
+  readonly package?:
+    | 'raft'
+    | 'store'
+    | 'coordination'
+    | 'controller'
+    | 'broker'
+    | 'kafka'
+    | 'transport'
+    | 'transport-tcp'
   /** What must run on the nodes for it to be found. @default what the package is for */
   readonly application?: ApplicationName
   readonly edits: readonly Edit[]

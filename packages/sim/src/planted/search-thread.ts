@@ -21,6 +21,7 @@ export interface SearchResult {
 const applicationOf = {
   raft: 'registers',
   transport: 'registers',
+  'transport-tcp': 'bursts',
   store: 'stores',
   coordination: 'instances',
   controller: 'brokers',

@@ -45,3 +45,13 @@ t.test('a pending call is not overdue, and its response overtakes no later call'
   resends.answered(early, 1)
   t.equal(resends.take(later, clock.now()).length, 1, 'only a probe is sent')
 })
+
+t.test('a deferred call waits in its own process, and is never overdue', async (t) => {
+  const clock = manualClock()
+  const resends = new Resends(clock)
+  const call: Any = { input: new Uint8Array(1), isOver: false, attempt: 1, firstCopy: 0, lastCopy: -1 }
+  resends.sent(call)
+  resends.renewed(call, true)
+  await clock.advance(2_000)
+  t.same(resends.take([call], clock.now()), [])
+})

@@ -80,15 +80,16 @@ t.test('versions 3 and 4 have numbers, and the bytes of their fixture', async (t
     const [request, response] = ['request', 'response'].map((name) =>
       readFileSync(new URL(`../fixtures/commands-3/${name}`, import.meta.url)).fill(isTimed ? 4 : 3, 0, 1),
     )
+    const wantsTimes = isTimed || undefined
     const encoded = [encodeRequests(requests, isTimed), encodeReplies([held, pending], isTimed)]
     t.same(
       encoded.map((bytes) => Buffer.from(bytes)),
       [request, response],
     )
-    t.same(
-      decodeRequests(request!),
-      requests.map((each) => ({ ...each, wantsTimes: isTimed || undefined })),
-    )
+    t.same(decodeRequests(request!), [
+      { ...requests[0], wantsTimes },
+      { ...command, wantsTimes },
+    ])
     t.same(decodeReplies(response!), [held, pending])
   }
 })

@@ -45,7 +45,7 @@ t.test(
     let queuedBytes = 0
     const { gate, clock } = gateOf(() => queuedBytes, 64_000_000)
     let built = 0
-    for (; gate.isOpen; built++) gate.count(4_000)
+    for (; gate.isOpen && built < 20_000; built++) gate.count(4_000)
     t.equal(built, 12_000)
     queuedBytes = 48_000_000
     await clock.advance(1)
@@ -98,4 +98,13 @@ t.test("clients that each keep their default limit on requests do not use up the
     for (let count = 0; count < 10_000; count++) void gate.wait(() => undefined, new AbortController().signal)
   }
   for (const gate of gates) t.equal(gate.waitingAtListener, 20_000)
+})
+
+t.test('new requests for small results do not starve those that wait', async (t) => {
+  let queuedBytes = 25_000
+  const { gate } = gateOf(() => queuedBytes)
+  gate.count(100)
+  void gate.wait(() => undefined, signal)
+  queuedBytes = 20_000
+  t.notOk(gate.isOpen)
 })

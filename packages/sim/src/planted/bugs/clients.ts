@@ -4,7 +4,7 @@ function bug(name: string, ...edits: Edit[]): PlantedBug {
   return { name: `client: ${name}`, package: 'store', application: 'client', edits }
 }
 
-/** Bugs in what a client is told. Release 0.8 or 0.9 had each of them. */
+/** Bugs in what a client is told. A release has had each of them. */
 export const clientBugs: readonly PlantedBug[] = [
   bug('reads from a node that is loading', {
     file: 'assembly/request-handler.ts',
@@ -15,6 +15,11 @@ export const clientBugs: readonly PlantedBug[] = [
     file: 'backends/raft/raft-ordering.ts',
     find: 'Math.max(1, this.#caughtUpAt)',
     replace: '1',
+  }),
+  bug('has its deferred commands fill a limit on requests', {
+    file: 'node/rpc/bundle-response.ts',
+    find: 'undefined) this.#returnIfStalled()',
+    replace: 'undefined) return',
   }),
   bug('stays with an isolated node', {
     file: 'features/changes/client/watch-opening.ts',

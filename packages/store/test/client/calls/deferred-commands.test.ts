@@ -95,3 +95,22 @@ t.test('a held command is asked for by number, and sent whole at once if the lea
   await respond(2, ['held', undefined])
   t.same(asked, [[1, 2], [3], [-2, -3], [-2, 3]])
 })
+
+t.test('a returned command is sent again at once if the last results have overtaken it', async (t) => {
+  const { asked, send, respond } = setUp()
+  await send([0])
+  await send([1])
+  await respond(0, [10_000])
+  await respond(1, [undefined])
+  t.same(asked, [[0], [1], [1]])
+})
+
+t.test('inputs of megabytes are not uploaded between two slow responses', async (t) => {
+  const { clock, asked, send, respond } = setUp()
+  await send([0, 1, 2])
+  await send([3], 4_000_000)
+  await respond(1, [undefined])
+  await respond(0, [10_000, undefined, undefined])
+  await clock.advance(800)
+  t.same(asked, [[0, 1, 2], [3], [1, 2]])
+})

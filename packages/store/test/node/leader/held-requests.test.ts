@@ -113,7 +113,10 @@ t.test('a caller of an earlier release is never told to send a number, also thro
         steps: 50,
         text: '',
       })
-      const requests = [quick, { ...slow, input }].map((each) => ({ ...each, session: { id, bornAt: 0 } }))
+      const requests = [
+        { ...quick, session: { id, bornAt: 0 } },
+        { ...slow, input },
+      ]
       const delivery = { clusterId: Buffer.from('store'), message: encodeRequests(requests) }
       const { message } = await client.request(api, delivery)
       t.same(

@@ -1,9 +1,12 @@
 // Virtual time.
+// Own process: it measures memory.
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { sleep, systemClock } from '@quorate/base'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { nodeOf } from '../../../src/api/node-of.ts'
-import { command, memory, openStore, table } from '../../../src/index.ts'
+import { again, command, memory, openStore, table } from '../../../src/index.ts'
 import { decodeReplies, encodeRequests } from '../../../src/protocol/messages/command-messages.ts'
 import type { ReturnPath } from '../../../src/protocol/return-path.ts'
 import { range } from '../../support/ledger.ts'
@@ -13,8 +16,11 @@ const tickets = memory({}, () => ({ count: 0 }))
 const large = new Uint8Array(1_000_000)
 
 /** A leader, and the messages of callers that acknowledge nothing unless they are told to. */
-async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name = 'get' } = {}) {
-  const path = { gate: { isOpen: true, roomBytes: Infinity, count() {} } } as unknown as ReturnPath
+async function setUp(
+  t: Test,
+  { maxPendingCommands = 1_000, inputBytes = 0, name = 'get', hasGate = true, roomBytes = Infinity } = {},
+) {
+  const path = { gate: { isOpen: true, roomBytes, count() {} } } as unknown as ReturnPath
   const executed: number[] = []
   const writing = new Set<number>()
   const get = command({ rows }, { id: z.int(), text: z.string() }, (tx, { id }) => {
@@ -26,6 +32,10 @@ async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name
     executed.push(tx.tickets.count++)
     return large
   })
+  const fill = command({ rows }, { id: z.int(), text: z.string() }, (tx) => {
+    tx.rows.set({ id: tx.rows.size })
+    return tx.rows.size < 10 ? again : undefined
+  })
   const text = 'x'.repeat(inputBytes)
   const gauges: Record<string, number> = {}
   const metrics = {
@@ -34,14 +44,14 @@ async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name
     record() {},
   }
   const store = await openStore(
-    { rows, tickets, get, take },
+    { rows, tickets, get, take, fill },
     { path: t.testdir(), maxPendingCommands, metrics },
   )
   t.teardown(() => store.close())
   await store.execute.get({ id: -1, text })
   executed.length = 0
   const node = nodeOf(store, 'test')
-  const ask = async (session: number, ids: readonly number[], acknowledged = 0) => {
+  const ask = async (session: number, ids: readonly number[], acknowledged = 0, given = {}) => {
     const requests = ids.map((id) => ({
       term: node.leadership!.term,
       session: { id: session, bornAt: 0 },
@@ -49,8 +59,11 @@ async function setUp(t: Test, { maxPendingCommands = 1_000, inputBytes = 0, name
       acknowledged,
       command: name,
       input: node.parts.engine.encodeInput(name, { id, text }),
+      ...given,
     }))
-    const replies = decodeReplies(await node.answer(encodeRequests(requests), undefined, path))
+    const replies = decodeReplies(
+      await node.answer(encodeRequests(requests), undefined, hasGate ? path : undefined),
+    )
     return replies.map((reply) => (reply.kind === 'failed' ? reply.code : reply.kind))
   }
   const collect = async (session: number, ids: readonly number[], acknowledges = false): Promise<void> => {
@@ -67,6 +80,7 @@ t.test('callers that collect nothing take limited room, and lock out no other', 
   for (const session of [1, 2, 3]) await ask(session, range(0, 200))
   await sleep(systemClock, 1_000)
   t.ok(executed.length < 450, `${executed.length} of 600 were executed`)
+  await ask(1, range(200, 400))
   t.same(await ask(4, [0]), ['answered'])
 })
 
@@ -95,12 +109,12 @@ t.test('a deferred command returns to its caller, but not in a hot loop', async 
 for (const how of ['acknowledges them', 'is silent for a minute'])
   t.test(`the deferred commands of a caller that ${how} are not executed`, async (t) => {
     const { executed, ask } = await setUp(t)
-    await ask(1, range(0, 100))
+    await ask(1, range(0, 200))
     await sleep(systemClock, 61_000)
     executed.length = 0
-    if (how !== 'acknowledges them') await ask(2, [100])
-    t.same(await ask(1, [100], how === 'acknowledges them' ? 100 : 0), ['answered'])
-    t.same(new Set(executed), new Set([100]))
+    if (how !== 'acknowledges them') await ask(2, [200])
+    t.same(await ask(1, [200], how === 'acknowledges them' ? 200 : 0), ['answered'])
+    t.same(new Set(executed), new Set([200]))
   })
 
 t.test('a committed command keeps its result, and one whose result was released never writes', async (t) => {
@@ -166,4 +180,67 @@ t.test('the result of a write that the log has refused holds no room', async (t)
   const left = ids.filter((id) => kinds[id] === 'pending')
   await Promise.race([collect(1, left), sleep(systemClock, 10_000)])
   t.equal(store.image.rows.size, ids.length)
+})
+
+t.test('a built-in command does not wait behind the results of its session', async (t) => {
+  const { ask } = await setUp(t)
+  await ask(1, range(0, 200))
+  await sleep(systemClock, 100)
+  t.same(await ask(1, [200], 0, { command: '.ofALaterRelease' }), ['STORE_UPGRADE_PENDING'])
+})
+
+t.test('without a gate, no command is deferred, which would only cost round trips', async (t) => {
+  const { executed, ask } = await setUp(t, { hasGate: false })
+  await ask(1, range(0, 100))
+  t.equal(executed.length, 100)
+})
+
+t.test('a response has only the results for which its connection has room', async (t) => {
+  const { ask } = await setUp(t, { roomBytes: 2_500_000 })
+  t.same(await ask(1, range(0, 3)), ['answered', 'answered', 'pending'])
+})
+
+t.test('a later step of a command does not wait behind the results that have followed it', async (t) => {
+  const { store, ask } = await setUp(t)
+  await Promise.all([ask(1, [0], 0, { command: 'fill' }), ask(1, range(1, 200))])
+  t.equal(store.image.rows.size, 10)
+})
+
+t.test('the deferred commands of all sessions have a limit', async (t) => {
+  const { gauges, ask } = await setUp(t, { maxPendingCommands: 200 })
+  for (const session of range(1, 10)) await ask(session, range(0, 200))
+  await sleep(systemClock, 100)
+  t.ok(gauges['store_deferred_commands']! < 820, `${gauges['store_deferred_commands']} are deferred`)
+})
+
+for (const [what, inputBytes, pauseMs] of [
+  ['a deferred command keeps its request while its results move', 0, 30],
+  ['so does one with a large input, on a link that takes longer for each response', 1_000_000, 200],
+] as const)
+  t.test(what, async (t) => {
+    const { node, ask } = await setUp(t)
+    let left = range(0, 250)
+    const collectSome = async (): Promise<void> => {
+      const kinds = await ask(1, left)
+      left = left.filter((_, index) => kinds[index] === 'pending')
+    }
+    await collectSome()
+    const input = node.parts.engine.encodeInput('get', { id: 250, text: 'x'.repeat(inputBytes) })
+    const deferred = ask(1, [250], 0, { input })
+    while (left.length > 0) await sleep(systemClock, pauseMs).then(collectSome)
+    t.same(await deferred, ['answered'])
+  })
+
+t.test('a leader retains no acknowledged result for the sake of the commands behind it', async (t) => {
+  setFlagsFromString('--expose-gc')
+  const megabytes = (): number => {
+    for (const _ of range(0, 2)) runInNewContext('gc')()
+    return process.memoryUsage().arrayBuffers / 1e6
+  }
+  const { ask } = await setUp(t)
+  const before = megabytes()
+  for (let first = 0; first < 200;) first += (await ask(1, range(first, 700), first)).indexOf('pending')
+  await sleep(systemClock, 100)
+  const retained = megabytes() - before
+  t.ok(retained < 290, `${retained} MB`)
 })
