@@ -184,7 +184,7 @@ t.test('version 1 of Execute has the bytes of its fixture', async (t) => {
   t.throws(() => codec.read(fixture.subarray(0, 3)), /truncated/)
 })
 
-t.test('only version 1 of Execute names the store, because an earlier release would refuse it', async (t) => {
+t.test('version 0 of Execute does not name the store, because an earlier release would refuse it', async (t) => {
   const fixture = readFileSync(new URL('../../fixtures/execute-1/request', import.meta.url))
   const request = { clusterId: Buffer.from('store'), storeId: 'q', message: Buffer.of(0x83) }
   const codecs = taggedExecuteApi.versions.map((version) => version.request as BodyCodec<unknown>)
@@ -193,7 +193,7 @@ t.test('only version 1 of Execute names the store, because an earlier release wo
     codec.write(request, bytes, 0)
     return bytes
   })
-  t.same(written, [Buffer.from('\0\x05store\x83', 'latin1'), fixture])
+  t.same(written, [Buffer.from('\0\x05store\x83', 'latin1'), fixture, fixture])
   t.same(codecs[1]!.read(fixture), request)
 })
 
