@@ -184,18 +184,21 @@ t.test('version 1 of Execute has the bytes of its fixture', async (t) => {
   t.throws(() => codec.read(fixture.subarray(0, 3)), /truncated/)
 })
 
-t.test('version 0 of Execute does not name the store, because an earlier release would refuse it', async (t) => {
-  const fixture = readFileSync(new URL('../../fixtures/execute-1/request', import.meta.url))
-  const request = { clusterId: Buffer.from('store'), storeId: 'q', message: Buffer.of(0x83) }
-  const codecs = taggedExecuteApi.versions.map((version) => version.request as BodyCodec<unknown>)
-  const written = codecs.map((codec) => {
-    const bytes = Buffer.alloc(codec.byteLength(request))
-    codec.write(request, bytes, 0)
-    return bytes
-  })
-  t.same(written, [Buffer.from('\0\x05store\x83', 'latin1'), fixture, fixture])
-  t.same(codecs[1]!.read(fixture), request)
-})
+t.test(
+  'version 0 of Execute does not name the store, because an earlier release would refuse it',
+  async (t) => {
+    const fixture = readFileSync(new URL('../../fixtures/execute-1/request', import.meta.url))
+    const request = { clusterId: Buffer.from('store'), storeId: 'q', message: Buffer.of(0x83) }
+    const codecs = taggedExecuteApi.versions.map((version) => version.request as BodyCodec<unknown>)
+    const written = codecs.map((codec) => {
+      const bytes = Buffer.alloc(codec.byteLength(request))
+      codec.write(request, bytes, 0)
+      return bytes
+    })
+    t.same(written, [Buffer.from('\0\x05store\x83', 'latin1'), fixture, fixture])
+    t.same(codecs[1]!.read(fixture), request)
+  },
+)
 
 t.test('a burst of large responses displaces none that is half fetched', async (t) => {
   const reads = new SizedReads({ clock: manualClock(), random: seededRandom(1) })
