@@ -86,6 +86,11 @@ export class BurstCaller {
     await end
   }
 
+  /** Sends a small command, which acknowledges all earlier ones. */
+  acknowledge(): Promise<void> {
+    return this.#call('heartbeat', 0, 10)
+  }
+
   /** A node runs `call`. */
   ran(call: Call): void {
     const { site } = this.#options

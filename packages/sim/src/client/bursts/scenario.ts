@@ -102,7 +102,7 @@ async function untilEnded(
 async function checkEffects(site: Site, { quorum, callers, calls, deferred }: BurstCluster): Promise<void> {
   await site.run(1_000)
   // Only a later command tells the leader that the copies of ended calls need no reply.
-  await site.finish('a heartbeat', Promise.all(callers.map((caller) => caller.heartbeat())))
+  await site.finish('a heartbeat', Promise.all(callers.map((caller) => caller.acknowledge())))
   await site.run(100)
   const { store } = quorum.leader
   await site.finish('a barrier', store.barrier())
