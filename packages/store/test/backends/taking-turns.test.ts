@@ -117,6 +117,32 @@ for (const kind of ['onBehalfOf', 'execute'])
     t.ok(performance.now() - startMs < 12 * 150, `${performance.now() - startMs} ms`)
   })
 
+t.test("busy clients of other processes hold a process's own command for one turn", async (t) => {
+  const network = memoryNetwork({ latencyMs: 1 })
+  await using stack = new AsyncDisposableStack()
+  const open = async (options = {}) =>
+    stack.use(await openStore(sizable, { log: sharedOrdering(logOf(t.name, 2)), logger, ...options }))
+  const own = await open()
+  const load = new AbortController()
+  const loops = await Array.fromAsync(range(4), async (id) => {
+    const listen = `node-${id}`
+    await open({ clientListeners: [{ listen, transport: network.transport(listen) }] })
+    const transport = network.transport(`client-${id}`)
+    const client = stack.use(connectStore(sizable, { peers: [listen], transport, logger }))
+    return async () => {
+      while (!load.signal.aborted) await client.execute.put({ id, text: '' })
+    }
+  })
+  const running = Promise.all(loops.map((loop) => loop()))
+  stack.defer(async () => void (load.abort(), await running))
+  for (const _ of range(10)) {
+    await sleep(systemClock, 100)
+    const startMs = performance.now()
+    await own.execute.put({ id: 9, text: '' })
+    t.ok(performance.now() - startMs < 250, `${performance.now() - startMs} ms`)
+  }
+})
+
 t.test('the entry of such a takeover has the bytes of its fixture', async (t) => {
   const fixture = readFileSync(new URL('../fixtures/takeover-2/entry', import.meta.url))
   const leader = { term: 7, nodeId: 5, address: undefined, isForItself: true }

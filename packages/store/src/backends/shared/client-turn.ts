@@ -13,6 +13,9 @@ const maxTurnMs = 250
 export class ClientTurn {
   readonly #clock: Clock
   #endMs = -Infinity
+  #turns = 0
+  /** The turn for which this node's own commands have waited. */
+  #awaited: number | undefined
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -22,9 +25,17 @@ export class ClientTurn {
     return this.#clock.now() < this.#endMs
   }
 
+  /** Whether this node's own commands must wait. They wait for one turn only, because busy clients leave no gap between theirs. */
+  holdsOwn(): boolean {
+    if (this.isRunning && (this.#awaited ??= this.#turns) === this.#turns) return true
+    this.#awaited = undefined
+    return false
+  }
+
   /** An entry was read while `previous` led. @param leader - the one that the entry names, if it begins a term */
   onEntry(previous: Leader | undefined, leader: Leader | undefined): void {
     const begins = leader !== undefined && leader.isForItself !== true && isTakeover(previous, leader.nodeId)
+    if (begins) this.#turns += 1
     this.#endMs = begins ? this.#clock.now() + maxTurnMs : -Infinity
   }
 }

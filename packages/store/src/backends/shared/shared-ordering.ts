@@ -284,8 +284,8 @@ class SharedOrdering implements Ordering {
     } catch (error) {
       // A node that has a command and cannot reach the leader takes over.
       const isAway = isUnreachable(error) && !this.#proof.isBlocked
-      const yields = request[0] === messageType.audit || this.#turn.isRunning
-      if (reader.leader === leader && isAway && !yields) {
+      const mayClaim = reader.leader === leader && isAway && request[0] !== messageType.audit
+      if (mayClaim && !(isForClient ? this.#turn.isRunning : this.#turn.holdsOwn())) {
         this.#claimsForClient ||= isForClient
         this.#claim()
       }
