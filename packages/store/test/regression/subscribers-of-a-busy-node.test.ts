@@ -33,7 +33,11 @@ async function setUp(t: Test, size = clients) {
     await idsOf(client.subscribe({ after: 0 }), count)
   }
   await node.execute.say({ bytes: 0 })
-  return { node, subscribeAll: (count: number) => Promise.all(range(size).map(() => subscribe(count))) }
+  return {
+    node,
+    subscribe,
+    subscribeAll: (count: number) => Promise.all(range(size).map(() => subscribe(count))),
+  }
 }
 
 /** The most events that the node reads in one turn of the event loop, from now on. */
@@ -68,6 +72,19 @@ for (const count of [2_000, 10_000])
     await received
     t.ok(events.most <= 1_024, `${events.most} events in one turn`)
   })
+
+t.test('a client that has caught up does not wait for the backlogs of others', async (t) => {
+  const { node, subscribe, subscribeAll } = await setUp(t, 30)
+  await node.execute.say({ count: 4_096, bytes: 0 })
+  const live = subscribe(1 + 4_096 + 1)
+  await sleep(systemClock, 1_000)
+  const backlogs = subscribeAll(1 + 4_096)
+  await sleep(systemClock, 10)
+  await node.execute.say({ count: 1, bytes: 0 })
+  const turns = await turnsOf(live, 0)
+  t.ok(turns < 10, `${turns} turns`)
+  await backlogs
+})
 
 t.test('very many clients that steady writes have left behind do not fill one turn', async (t) => {
   const { node, subscribeAll } = await setUp(t, 50)

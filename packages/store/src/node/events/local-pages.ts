@@ -52,7 +52,7 @@ export async function localPage(
   const beganMs = clock.now()
   const request = { ...given }
   for (;;) {
-    const turn = pace.enter(path, pace.isPaced(request.after, replica.folded.state.offset))
+    const turn = pace.enter(path, pace.outerPace(request.after, replica.folded.state.offset))
     if (turn !== undefined) await turn
     const { state, last } = replica.folded
     let page: Page | undefined

@@ -30,7 +30,9 @@ export class ReadPace {
   #state: 'free' | 'busy' | 'full' = 'free'
   #work = 0
   /** The group keeps its outer turn for {@link workPerTurn}. Otherwise each small page would wait for a large one of every other group. */
-  #hasOuterTurn = false
+  #outerTurn: ReadPace | undefined
+  /** Paces the groups' reads of new events, which must not wait for the pages of every backlog. */
+  #ofNew: ReadPace | undefined
   readonly #clock: Pick<Clock, 'now'> | undefined
   #maxWork = workPerTurn
   #turns = 0
@@ -60,24 +62,25 @@ export class ReadPace {
   }
 
   /**
-   * Whether a read after the offset `after` shares the outer pace. Writes have no limit, so under that pace, enough readers of new
+   * The outer pace of a read after the offset `after`, if it has one. Writes have no limit, so under that pace, enough readers of new
    * events would fall behind forever. They skip it once the writes have left them behind, which one large commit does not show.
    */
-  isPaced(after: number, offset: number): boolean {
+  outerPace(after: number, offset: number): ReadPace | null {
     const outer = this.#outer
-    if (outer === undefined) return true
+    if (outer === undefined) return null
     if (offset - outer.#offset > maxPacedLag) outer.#burst = { from: outer.#offset, to: offset }
     outer.#offset = offset
     const { from, to } = outer.#burst
     const lag = offset - after - Math.max(0, to - Math.max(from, after))
-    return after < (this.#firstOffset ??= offset) || lag <= maxPacedLag
+    if (after < (this.#firstOffset ??= offset)) return outer
+    if (lag > maxPacedLag) return null
+    return (outer.#ofNew ??= new ReadPace(outer.timers, undefined, undefined, outer.#clock))
   }
 
   /** Waits for the reader's turn, and for room on its connection, if it must. Unless that fails, the reader then calls {@link leave}. */
-  enter(path?: ReturnPath, isPaced: boolean = true): Promise<void> | undefined {
+  enter(path?: ReturnPath, outer: ReadPace | null = this.#outer ?? null): Promise<void> | undefined {
     const turn = this.#enter()
-    if (this.#outer !== undefined)
-      return turn?.then(() => this.#enterOuter(isPaced)) ?? this.#enterOuter(isPaced)
+    if (this.#outer !== undefined) return turn?.then(() => this.#enterOuter(outer)) ?? this.#enterOuter(outer)
     return path !== undefined && (turn !== undefined || path.gate.isBlocked)
       ? this.#withRoom(turn, path)
       : turn
@@ -93,10 +96,10 @@ export class ReadPace {
     }
   }
 
-  #enterOuter(isPaced: boolean): Promise<void> | undefined {
-    if (this.#hasOuterTurn || (!isPaced && this.#outer!.#newWork < maxNewWorkPerTurn)) return undefined
-    this.#hasOuterTurn = true
-    return this.#outer!.enter()
+  #enterOuter(outer: ReadPace | null): Promise<void> | undefined {
+    if (this.#outerTurn !== undefined) return undefined
+    this.#outerTurn = outer ?? (this.#outer!.#newWork < maxNewWorkPerTurn ? undefined : this.#outer)
+    return this.#outerTurn?.enter()
   }
 
   #enter(): Promise<void> | undefined {
@@ -112,10 +115,13 @@ export class ReadPace {
     for (const entry of entries) work += 1 + ('record' in entry ? entry.record.length / bytesPerWork : 0)
     this.#work += work
     const outer = this.#outer
-    if (outer !== undefined && this.#hasOuterTurn) {
-      outer.#work += work
-      this.#hasOuterTurn = this.#work < workPerTurn && this.#queue.length > 0 && !this.#isFull()
-      if (!this.#hasOuterTurn) outer.#endTurn()
+    const paced = this.#outerTurn
+    if (paced !== undefined) {
+      paced.#work += work
+      if (this.#work >= workPerTurn || this.#queue.length === 0 || this.#isFull()) {
+        this.#outerTurn = undefined
+        paced.#endTurn()
+      }
     } else if (outer !== undefined) {
       if (outer.#newWork === 0) void afterOthers().then(() => (outer.#newWork = 0))
       outer.#newWork += work
