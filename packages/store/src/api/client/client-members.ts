@@ -43,7 +43,8 @@ export function clientMembers(options: ClientMembersOptions): ClientMembers {
         })
       const reply: MembersReply = address === undefined ? { elsewhere: true } : await exchange(sent, send)
       if (refusal !== undefined && places.every((place) => refusing.has(place))) throw notAuthorized(refusal)
-      if ('elsewhere' in reply) leader.search()
+      // Another call may have found the leader meanwhile.
+      if ('elsewhere' in reply && leader.address === address) leader.search()
       return reply
     }
     try {

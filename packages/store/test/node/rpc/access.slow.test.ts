@@ -105,7 +105,10 @@ t.test(
       ...as('ann'),
       peers: [`public ${id}`, `public ${other}`, `public ${leaderId}`],
     })
-    t.equal((await withLeader.members.list()).length, 3)
+    const lists = Array.from({ length: 20 }, (_, index) =>
+      new Promise((resolve) => setTimeout(resolve, 3 * index)).then(() => withLeader.members.list()),
+    )
+    for (const list of await Promise.all(lists)) t.equal(list.length, 3)
   },
 )
 
