@@ -22,8 +22,8 @@ export class SocketGate extends ConnectionGate {
   get isBlocked(): boolean {
     const { channel, buffered, maxWriteQueueBytes } = this.#options
     const { queuedBytes } = channel
-    const { socketShare, ownBytes } = this.limits
-    return queuedBytes > maxWriteQueueBytes * socketShare || (queuedBytes > ownBytes && buffered.isScarce)
+    const { queueShare, ownBytes } = this.limits
+    return queuedBytes > maxWriteQueueBytes * queueShare || (queuedBytes > ownBytes && buffered.isScarce)
   }
 
   override get roomBytes(): number {

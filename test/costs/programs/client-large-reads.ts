@@ -10,11 +10,18 @@ export async function run(world: World): Promise<void> {
     )
   await reads('300 reads of 100 KB on a channel that counts the bytes in flight', 300, 64 * 2 ** 20)
   await reads('60 such reads with a queue of 8 MiB', 60, 8 * 2 ** 20)
-  const small = { ...link, maxWriteQueueBytes: 8 * 2 ** 20 }
-  await overChannels(world, '10 reads of 5 MB with that queue', small, (client) =>
-    atOnce(10, (id) => client.read.get(callOf(id, 0, 5_000_000))),
+  let burst: Promise<unknown> | undefined
+  await overChannels(
+    world,
+    'a write beside 100 such reads at 10 MB/s',
+    { downBytesPerMs: 10_000 },
+    async (client) => {
+      burst = Promise.allSettled(
+        Array.from({ length: 100 }, (_, id) => client.read.get(callOf(id, 0, 100_000))),
+      )
+      await world.sleep(50)
+      await client.execute.put(callOf(0, 0, 0))
+    },
   )
-  await overChannels(world, 'reads of 100 KB and of 6 MB with that queue', small, (client) =>
-    atOnce(90, (id) => client.read.get(callOf(id, 0, id % 30 === 29 ? 6_000_000 : 100_000))),
-  )
+  await burst
 }

@@ -43,10 +43,14 @@ export function responseQueues(
   return (link) => {
     const channel = { queuedBytes: 0, allowsBacklog: false }
     let countedBytes = 0
+    let sentBytes = 0
     const gate =
       kind === 'socket'
         ? new SocketGate({ channel, turns, buffered, maxWriteQueueBytes })
-        : new ChannelGate({ queuedBytes: () => countedBytes, maxWriteQueueBytes, link, clock }, turns)
+        : new ChannelGate(
+            { queuedBytes: () => countedBytes, sentBytes: () => sentBytes, maxWriteQueueBytes, link, clock },
+            turns,
+          )
     return {
       gate,
       get queuedBytes() {
@@ -54,6 +58,7 @@ export function responseQueues(
       },
       change(bytes) {
         channel.queuedBytes += bytes
+        sentBytes += Math.max(0, bytes)
         buffered.change(bytes)
         if (kind !== 'stale' || bytes > 0) countedBytes = channel.queuedBytes
         if (kind === 'socket' && bytes < 0) gate.sent()

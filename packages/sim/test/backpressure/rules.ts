@@ -288,7 +288,7 @@ export const rules: readonly Rule[] = [
     '0',
     ofSocket('holds back neither'),
   ),
-  socket("wait at a share of a socket's limit", 'queuedBytes > maxWriteQueueBytes * socketShare', 'false'),
+  socket("wait at a share of a socket's limit", 'queuedBytes > maxWriteQueueBytes * queueShare', 'false'),
   socket(
     "wait sooner while the listener's memory is scarce",
     'queuedBytes > ownBytes && buffered.isScarce',
@@ -319,8 +319,21 @@ export const rules: readonly Rule[] = [
     '',
     ofSocket('holds back neither'),
   ),
-  channel("wait at half of a channel's limit", 'return this.#cancelPoll !== undefined', 'return false'),
-  channel('give way to a count that stands still', 'stillMs >= this.limits.patienceMs', 'false'),
+  channel("wait at a share of a channel's limit", 'return this.#cancelPoll !== undefined', 'return false'),
+  channel('give way to a count that stands still', 'stillMs < patienceMs', 'true'),
+  channel(
+    'give way by an eighth of the room first',
+    '** ++this.#step',
+    '** (this.#step += 2)',
+    ofChannel('never falls'),
+  ),
+  channel(
+    'then give way by half of the room',
+    '** ++this.#step',
+    '** (this.#step += 1 + this.#step)',
+    ofChannel('never falls'),
+  ),
+  channel('count no bytes in flight', '(this.#inFlight?.bytes ?? 0)', '0', ofChannel('in flight')),
   channel(
     'stay patient while the count falls',
     '(bytes < leastBytes ? 0 : stillMs)',
@@ -336,8 +349,8 @@ export const rules: readonly Rule[] = [
   channel('count the results of this tick', 'this.#builtBytes += bytes', '', ofChannel('small results')),
   channel(
     'hold a response of over half of the limit',
-    'this.#held !== undefined)\n      return undefined',
-    'true)\n      return undefined',
+    '|| this.#held !== undefined)',
+    '|| true)',
     ofChannel('does not fit'),
   ),
   channel(

@@ -1,26 +1,35 @@
 import { type Cancel, type Clock, isInstance, type Logger, Turn } from '@quorate/base'
+import { BytesInFlight } from './bytes-in-flight.ts'
 import { ConnectionGate } from './connection-gate.ts'
 import { ResponseTurns } from './response-turns.ts'
 
 /** Dependencies of a {@link ChannelGate}. */
 export interface ChannelGateOptions {
   readonly queuedBytes: () => number
+  /** All that the link has ever added to its queue. */
+  readonly sentBytes: () => number
   readonly maxWriteQueueBytes: number
   readonly link: { readonly ended: boolean; fail(reason: Error): void }
-  readonly clock: Pick<Clock, 'setTimer'>
+  readonly clock: Pick<Clock, 'now' | 'setTimer'>
 }
+
+/** The share of the room grows by this factor in each step: a 32nd, an eighth and a half. */
+const stepFactor = 4
 
 /**
  * The gate of a message channel. A channel has no drain event, so its count is polled while it is too high.
  *
  * That count may be stale, or include other traffic, and then never falls. It cannot be told from the count of a peer that does not
- * read, so the gate gives way after `patienceMs`, and only the link's hard limit remains.
+ * read, so the gate gives way in steps, until only the link's hard limit remains.
  */
 export class ChannelGate extends ConnectionGate {
   /** The logger of the RPC server that responds on this link. */
   logger: Logger | undefined
   readonly #options: ChannelGateOptions
-  #hasGivenWay = false
+  #step = 0
+  #maxBytes: number
+  /** Of the present burst, which ends when the queue is empty and no request waits. */
+  #inFlight: BytesInFlight | undefined
   /** See {@link roomFor}. */
   #held: { readonly bytes: number; readonly release: () => void } | undefined
   #cancelPoll: Cancel | undefined
@@ -32,6 +41,7 @@ export class ChannelGate extends ConnectionGate {
   constructor(options: ChannelGateOptions, turns: ResponseTurns = new ResponseTurns()) {
     super(turns)
     this.#options = options
+    this.#maxBytes = options.maxWriteQueueBytes * this.limits.queueShare
   }
 
   /** A channel cannot stop reading. So the waiting requests count towards the server's limit when a connection with too many sends another. */
@@ -53,14 +63,12 @@ export class ChannelGate extends ConnectionGate {
 
   /** A response of over half of the limit may not fit a queue that was short enough to build it. It then precedes all others. */
   roomFor(bytes: number): Promise<void> | undefined {
-    const { queuedBytes, maxWriteQueueBytes, clock } = this.#options
-    if (bytes <= maxWriteQueueBytes * (1 - this.limits.channelShare) || this.#held !== undefined)
-      return undefined
-    if (queuedBytes() > maxWriteQueueBytes * this.limits.channelShare) return undefined
+    const { maxWriteQueueBytes, clock } = this.#options
+    if (bytes <= maxWriteQueueBytes / 2 || this.#held !== undefined) return undefined
     const { promise, resolve } = Promise.withResolvers<void>()
     this.#held = { bytes, release: resolve }
     // By then, the other results of this tick have reached the queue.
-    this.#cancelPoll ??= clock.setTimer(this.limits.pollMs, () => this.#poll(Infinity, 0))
+    this.#cancelPoll ??= clock.setTimer(1, () => this.#poll(Infinity, 0))
     return promise
   }
 
@@ -81,19 +89,32 @@ export class ChannelGate extends ConnectionGate {
 
   /** Counts polls instead of time, because a queue cannot shrink while this process is busy. */
   #watch(leastBytes: number, stillMs: number): void {
-    const { queuedBytes, maxWriteQueueBytes, link, clock } = this.#options
-    if (this.#hasGivenWay || link.ended) return
+    const { queuedBytes, sentBytes, maxWriteQueueBytes, link, clock } = this.#options
+    const { queueShare, patiencesMs, polls } = this.limits
+    const patienceMs = patiencesMs[this.#step]
+    if (patienceMs === undefined || link.ended) return
     const queued = queuedBytes()
+    if (queued === 0 && this.waiting === 0) this.#inFlight = undefined
+    this.#inFlight?.observe(clock.now(), sentBytes(), queued)
     // Near the limit, the rest of a turn may not fit.
     const bytes = this.#isNearLimit(queued) ? queued + this.#builtBytes : queued
-    if (!(bytes > Math.max(0, maxWriteQueueBytes - (this.#held?.bytes ?? 0)) * this.limits.channelShare))
+    if (!(bytes > this.#limitBytes)) return
+    this.#inFlight ??= new BytesInFlight(clock.now(), sentBytes(), queued)
+    if (bytes < leastBytes || stillMs < patienceMs) {
+      const pollMs = Math.ceil(patienceMs / polls)
+      const nextMs = pollMs + (bytes < leastBytes ? 0 : stillMs)
+      this.#cancelPoll = clock.setTimer(pollMs, () => this.#poll(Math.min(bytes, leastBytes), nextMs))
       return
-    this.#hasGivenWay = bytes >= leastBytes && stillMs >= this.limits.patienceMs
-    if (this.#hasGivenWay) return
-    const nextMs = this.limits.pollMs + (bytes < leastBytes ? 0 : stillMs)
-    this.#cancelPoll = clock.setTimer(this.limits.pollMs, () =>
-      this.#poll(Math.min(bytes, leastBytes), nextMs),
-    )
+    }
+    this.#maxBytes = bytes + (maxWriteQueueBytes - bytes) * queueShare * stepFactor ** ++this.#step
+    if (this.#held !== undefined) this.#watch(Infinity, 0)
+  }
+
+  get #limitBytes(): number {
+    const { maxWriteQueueBytes } = this.#options
+    if (this.#held !== undefined) return Math.max(0, maxWriteQueueBytes - this.#held.bytes) / 2
+    const ownBytes = maxWriteQueueBytes * this.limits.queueShare
+    return Math.max(this.#maxBytes, Math.min(ownBytes + (this.#inFlight?.bytes ?? 0), maxWriteQueueBytes / 2))
   }
 
   #poll(leastBytes: number, stillMs: number): void {

@@ -49,6 +49,7 @@ export class MessageLink implements FrameLink {
   readonly #gate: ChannelGate | undefined
   #receiver: FrameReceiver | undefined
   #maxReceivedBytes: number
+  #sentBytes = 0
   #ended = false
 
   constructor(port: MessageChannelPort, limits: MessageLinkLimits) {
@@ -64,6 +65,7 @@ export class MessageLink implements FrameLink {
     if (typeof port.queuedBytes !== 'function') return
     this.#gate = new ChannelGate({
       queuedBytes: () => port.queuedBytes!(),
+      sentBytes: () => this.#sentBytes,
       maxWriteQueueBytes: limits.maxWriteQueueBytes ?? defaultQueueBytes,
       link: this,
       clock: systemClock,
@@ -125,6 +127,7 @@ export class MessageLink implements FrameLink {
     message[0] = kind
     new DataView(message.buffer).setUint32(1, id)
     copyFrame(payload, message, HEADER_BYTES)
+    this.#sentBytes += message.length
     this.#port.send(message)
   }
 

@@ -7,14 +7,14 @@ import { ResponseTurns } from '../../src/backpressure/response-turns.ts'
 const { maxChannelWaiting } = gateLimits
 const { signal } = new AbortController()
 
-function gateOf(queuedBytes: () => number, maxWriteQueueBytes = 32_000) {
+function gateOf(queuedBytes: () => number, maxWriteQueueBytes = 32_000, sentBytes = () => 0) {
   const clock = manualClock()
   const link = {
     ended: false,
     reasons: [] as Error[],
     fail: (reason: Error) => void link.reasons.push(reason),
   }
-  const gate = new ChannelGate({ queuedBytes, maxWriteQueueBytes, link, clock })
+  const gate = new ChannelGate({ queuedBytes, sentBytes, maxWriteQueueBytes, link, clock })
   /** The milliseconds that a response waits. */
   const waitMs = async () => {
     const startMs = clock.now()
@@ -24,18 +24,44 @@ function gateOf(queuedBytes: () => number, maxWriteQueueBytes = 32_000) {
 }
 
 t.test(
-  'a count of up to half of the limit delays nothing, and a higher one that never falls delays one response',
+  'a count that never falls delays one response, and each rise delays one more, three times at most',
   async (t) => {
     let bytes = 0
     const { waitMs } = gateOf(() => bytes)
     const waits = []
-    for (bytes of [1_001, 16_000, 16_001, 16_001, 31_999]) waits.push(await waitMs())
-    t.same(waits, [0, 0, 2_550, 0, 0])
+    for (bytes of [1_000, 1_001, 1_001, 10_000, 10_000, 30_000, 30_000, 31_999]) waits.push(await waitMs())
+    t.same(waits, [0, 50, 0, 500, 0, 2_000, 0, 0])
   },
 )
 
+t.test('a burst may also queue what is in flight, and no more', async (t) => {
+  const link = { leftMs: (sentMs: number) => sentMs, messageMs: 1 }
+  const sent: number[] = []
+  const queuedBytes = () => 100_000 * sent.filter((ms) => link.leftMs(ms) > clock.now()).length
+  const { gate, clock } = gateOf(queuedBytes, 2 ** 26, () => 100_000 * sent.length)
+  const burst = async (changes: Partial<typeof link>) => {
+    Object.assign(link, changes)
+    const startMs = clock.now()
+    let most = 0
+    const send = () => {
+      sent.push(Math.max(sent.at(-1) ?? 0, clock.now()) + link.messageMs)
+      most = Math.max(most, queuedBytes())
+    }
+    t.ok(gate.isOpen)
+    await clock.settle(Promise.all(Array.from({ length: 300 }, () => gate.wait(send, signal))))
+    const tookMs = link.leftMs(sent.at(-1)!) - startMs
+    await clock.advance(1_000)
+    return { tookMs, most }
+  }
+  const distant = await burst({ leftMs: (ms) => ms + 40 })
+  t.ok(distant.tookMs < 340 + 40 && distant.most < 7e6, JSON.stringify(distant))
+  t.same(await burst({ leftMs: (ms) => ms, messageMs: 20 }), { tookMs: 6_000, most: 2_100_000 })
+  const polled = await burst({ leftMs: (ms) => 30 * Math.ceil(ms / 30), messageMs: 0.01 })
+  t.ok(polled.tookMs <= 9 * 30, JSON.stringify(polled))
+})
+
 t.test('a queue that shrinks slowly keeps its limit', async (t) => {
-  const { waitMs, clock } = gateOf(() => 17_000 - Math.floor(clock.now() / 40) * 10)
+  const { waitMs, clock } = gateOf(() => 2_000 - Math.floor(clock.now() / 40) * 10)
   t.equal(await waitMs(), 4_000)
 })
 

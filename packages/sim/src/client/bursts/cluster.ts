@@ -134,10 +134,10 @@ export class BurstCluster {
     if (isRelay(address)) return
     const maxBytes =
       kind === 'socket'
-        ? maxWriteQueueBytes * limits.socketShare + limits.bytesPerTurn
+        ? maxWriteQueueBytes * limits.queueShare + limits.bytesPerTurn
         : maxWriteQueueBytes * limits.smallResultShare
     const hasGivenWay =
-      kind === 'stale' || (kind === 'channel' && this.streams.hasStopped(clientId, limits.patienceMs))
+      kind === 'stale' || (kind === 'channel' && this.streams.hasStopped(clientId, limits.patiencesMs[1]!))
     this.#site.expect(
       bytes < largeResultBytes || earlierBytes <= maxBytes + slackBytes || hasGivenWay,
       unsentRule,

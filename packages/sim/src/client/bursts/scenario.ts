@@ -84,7 +84,8 @@ async function untilEnded(
       () => (left -= 1),
       (error: unknown) => site.fail(0, error),
     )
-  const stallMs = maxStallMs + (queues.kind === 'stale' ? queues.limits.patienceMs : 0)
+  const stallMs =
+    maxStallMs + (queues.kind === 'stale' ? queues.limits.patiencesMs.reduce((a, b) => a + b) : 0)
   while (!(await site.run(200, () => left === 0 && streams.stopped.size === 0))) {
     heartbeats.push(...beating.map((caller) => caller.heartbeat()))
     for (const caller of callers) {
