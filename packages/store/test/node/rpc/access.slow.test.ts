@@ -25,7 +25,7 @@ const credentialOf = (user: string) => (deleted.has(user) ? undefined : credenti
 const authentication = { mechanisms: [scramMechanism({ mechanism, credentialOf })], loginLifetimeMs: 20_000 }
 const denied = new Set(['User:ann clusterAction'])
 const use = () => [{ operation: 'use', resourceType: 'data', resourceName: 'all' }]
-const network = memoryNetwork()
+const network = memoryNetwork({ latencyMs: 1 })
 let hosts = 0
 const as = (user: string, password = 'secret') => ({
   transport: network.transport(`host ${hosts++}`),
@@ -105,10 +105,17 @@ t.test(
       ...as('ann'),
       peers: [`public ${id}`, `public ${other}`, `public ${leaderId}`],
     })
-    const lists = Array.from({ length: 20 }, (_, index) =>
-      new Promise((resolve) => setTimeout(resolve, 3 * index)).then(() => withLeader.members.list()),
-    )
-    for (const list of await Promise.all(lists)) t.equal(list.length, 3)
+    t.equal((await withLeader.members.list()).length, 3)
+    for (const gapMs of [1, 2, 3, 5]) {
+      await using busy = connectStore(definition, {
+        ...as('ann'),
+        peers: [`public ${id}`, `public ${leaderId}`],
+      })
+      const lists = Array.from({ length: 20 }, (_, index) =>
+        sleep(clock, gapMs * index).then(() => busy.members.list()),
+      )
+      await t.resolves(Promise.all(lists), 'a late refusal moves no call away from the leader')
+    }
   },
 )
 
