@@ -19,6 +19,9 @@ export class CopyRoom {
   /** Both as they would be if nothing had been copied. */
   #ownBytes = 0
   #freeBytes: number | undefined
+  /** The free space before the first copy, and at the last measurement. */
+  #firstBytes = Infinity
+  #measuredBytes = 0
 
   /** `undefined` if the storage reports no space, or more than a report can hold. */
   get room(): Room | undefined {
@@ -26,7 +29,9 @@ export class CopyRoom {
     const usableBytes = Math.ceil(this.#ownBytes + this.#freeBytes)
     if (!Number.isSafeInteger(usableBytes)) return undefined
     // A disk that is always nearly full, or that grows on demand, would otherwise never get a copy.
-    const keptBytes = Math.min(keptShare * usableBytes, this.#freeBytes / 2)
+    // Copies that have been deleted, or for which the storage has grown, have taken nothing.
+    const untouchedBytes = Math.min(this.#freeBytes, Math.max(this.#firstBytes, this.#measuredBytes))
+    const keptBytes = Math.min(keptShare * usableBytes, untouchedBytes / 2)
     const spareBytes = Math.ceil(this.#freeBytes - this.#admittedBytes - keptBytes)
     return { usableBytes, spareBytes }
   }
@@ -43,7 +48,9 @@ export class CopyRoom {
   measuring(): (space: StorageSpace | undefined) => void {
     const before = this.#writtenBytes
     return (space) => {
-      this.#freeBytes = space && (space.roomBytes ?? space.freeBytes) + before
+      this.#measuredBytes = space?.roomBytes ?? space?.freeBytes ?? Infinity
+      this.#freeBytes = space && this.#measuredBytes + before
+      if (before === 0) this.#firstBytes = this.#measuredBytes
     }
   }
 

@@ -82,6 +82,12 @@ t.test('copies take at most half of the free space of a disk that is nearly full
   room.written(400)
   room.measuring()({ totalBytes: 11_000, freeBytes: 400, isFull: false })
   t.equal(room.room?.spareBytes, 0)
+  room.measuring()({ totalBytes: 11_000, freeBytes: 800, isFull: false })
+  t.equal(
+    room.room?.spareBytes,
+    400,
+    'a copy that was deleted, or for which the disk has grown, takes nothing',
+  )
 })
 
 t.test('a paused copy is cancelled when the replica that it replaces may stay', async (t) => {
