@@ -58,7 +58,7 @@ export const rules: readonly Rule[] = [
   ),
   windows(
     'free the room of a silent session',
-    'nowMs - other.askedMs >= abandonedMs',
+    'nowMs - other.askedMs >= limits.abandonedMs',
     'false',
     ofWindows('is silent'),
   ),

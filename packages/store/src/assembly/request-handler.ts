@@ -149,7 +149,8 @@ export class RequestHandler {
     const asked = askedBy(request, asker)
     const screened = builtIn?.screen?.(asked)
     if (screened !== undefined) return passOn(this.#forAllAttempts(request, screened), recipient)
-    term.executor.answer(asked, meter?.executes(recipient) ?? recipient, bundle)
+    const isCounted = meter !== undefined && !term.executor.hasAdmitted(request)
+    term.executor.answer(asked, isCounted ? meter.executes(recipient) : recipient, bundle)
   }
 
   /** Another attempt may be pending, may have committed while this one waited, or may still arrive. */

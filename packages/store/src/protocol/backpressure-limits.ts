@@ -8,7 +8,7 @@ export interface BackpressureLimits {
   readonly ownBytes: number
   /** The result of a write counts this many times. It is also replicated and kept in snapshots, and other writes commit after it. */
   readonly writtenWeight: number
-  /** A session that has asked for nothing for this long gives up its room, and so does a held request. */
+  /** A session that has asked for nothing for this long gives up its room. */
   readonly abandonedMs: number
   /** The results that a leader retains after it has sent them. */
   readonly sentBytes: number

@@ -43,7 +43,8 @@ export class HeldRequests {
     const inputs = this.#messages.get(buffer) ?? 0
     const bytes = entryBytes + (inputs === 0 ? buffer.byteLength : 0)
     if (this.#bytes + bytes > this.#limits.totalBytes) return false
-    const dueMs = this.#clock.now() + this.#limits.abandonedMs
+    // A caller that still waits has asked again by then.
+    const dueMs = this.#clock.now() + this.#limits.maxWaitMs + 2 * this.#limits.maxInputWaitMs
     this.#held.set(key, { request, principal: asker?.principal, dueMs })
     this.#messages.set(buffer, inputs + 1)
     this.#bytes += bytes

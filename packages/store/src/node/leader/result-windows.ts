@@ -1,4 +1,4 @@
-import { assertInvariant, type Clock } from '@quorate/base'
+import { assertInvariant, type Cancel, type Clock } from '@quorate/base'
 import type { BackpressureLimits } from '../../protocol/backpressure-limits.ts'
 import type { BundledReply } from '../../protocol/messages/command-messages.ts'
 import type { CommandRequest } from '../../protocol/reply.ts'
@@ -48,7 +48,7 @@ export class ResultWindows {
   /** By session. Only one with unsent results or deferred commands has a window. */
   readonly #windows = new Map<number, Window>()
   #bytes = 0
-  #sweptMs = -Infinity
+  #cancelSweep: Cancel | undefined
   #resuming: PendingCommand | undefined
 
   constructor(options: ResultWindowsOptions) {
@@ -65,16 +65,10 @@ export class ResultWindows {
 
   /** An attempt has arrived. Its acknowledgement frees the room of the calls that have timed out. */
   asked({ session, acknowledged }: CommandRequest): void {
-    const nowMs = this.#options.clock.now()
-    const { abandonedMs } = this.#options.limits
     const window = this.#windows.get(session.id)
-    if (window !== undefined) {
-      window.askedMs = nowMs
-      this.#acknowledge(window, acknowledged)
-    }
-    if (nowMs - this.#sweptMs < abandonedMs / 4) return
-    this.#sweptMs = nowMs
-    for (const other of this.#windows.values()) if (nowMs - other.askedMs >= abandonedMs) this.#end(other)
+    if (window === undefined) return
+    window.askedMs = this.#options.clock.now()
+    this.#acknowledge(window, acknowledged)
   }
 
   /** @returns whether `waiting` must not run now. It is then resumed later */
@@ -107,6 +101,7 @@ export class ResultWindows {
     window.movedMs = this.#options.clock.now()
     window.bytes += bytes
     this.#bytes += bytes
+    this.#sweepLater()
     if (sequence >= window.acknowledged) return
     this.#free(window, sequence)
     this.#review(window)
@@ -131,7 +126,20 @@ export class ResultWindows {
 
   /** Every pending command has had its reply. */
   clear(): void {
+    this.#cancelSweep?.()
+    this.#cancelSweep = undefined
     for (const window of this.#windows.values()) this.#end(window)
+  }
+
+  #sweepLater(): void {
+    const { clock, limits } = this.#options
+    this.#cancelSweep ??= clock.setTimer(limits.abandonedMs / 4, () => {
+      const nowMs = clock.now()
+      this.#cancelSweep = undefined
+      for (const other of this.#windows.values())
+        if (nowMs - other.askedMs >= limits.abandonedMs) this.#end(other)
+      if (!this.isEmpty) this.#sweepLater()
+    })
   }
 
   #hasRoom({ bytes }: Window): boolean {

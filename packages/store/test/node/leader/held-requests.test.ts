@@ -83,8 +83,8 @@ t.test('the leader asks for the whole command unless it holds the request for th
   t.same(await ask([number], bob), ['pending'], 'another principal')
   t.same(await ask([{ ...number, onBehalfOf: bob }]), ['pending'], 'another principal behind the same relay')
   t.same(await ask([{ ...number, term: number.term + 1 }]), ['pending'], 'another term')
-  await sleep(clock, 61_000)
-  t.same(await ask([number]), ['pending'], 'after a minute')
+  await sleep(clock, 11_000)
+  t.same(await ask([number]), ['pending'], 'after 10 s')
   t.same(await ask([slow]), ['answered'])
 })
 

@@ -95,6 +95,16 @@ t.test('a gauge shows the commands that wait for room', async (t) => {
   t.equal(gauges['store_deferred_commands'], 0)
 })
 
+t.test('the gauges count a repeated command once, and clear when its caller has gone', async (t) => {
+  const { gauges, ask } = await setUp(t)
+  await ask(1, range(0, 150))
+  await sleep(systemClock, 1_000)
+  await ask(1, range(140, 150))
+  t.equal(gauges['store_pending_commands'], gauges['store_deferred_commands'])
+  await sleep(systemClock, 76_000)
+  t.same([gauges['store_pending_commands'], gauges['store_deferred_commands']], [0, 0])
+})
+
 t.test('a deferred command returns to its caller, but not in a hot loop', async (t) => {
   const { ask } = await setUp(t)
   await ask(1, range(0, 150))
@@ -110,9 +120,8 @@ for (const how of ['acknowledges them', 'is silent for a minute'])
   t.test(`the deferred commands of a caller that ${how} are not executed`, async (t) => {
     const { executed, ask } = await setUp(t)
     await ask(1, range(0, 200))
-    await sleep(systemClock, 61_000)
+    await sleep(systemClock, how === 'acknowledges them' ? 1_000 : 76_000)
     executed.length = 0
-    if (how !== 'acknowledges them') await ask(2, [200])
     t.same(await ask(1, [200], how === 'acknowledges them' ? 200 : 0), ['answered'])
     t.same(new Set(executed), new Set([200]))
   })
