@@ -52,7 +52,7 @@ export const rules: readonly Rule[] = [
   windows('leave each session some room', 'Math.max(ownBytes, ', 'Math.max(1, ', ofRoom('hold all the room')),
   windows(
     'free the room of acknowledged calls',
-    '      this.#acknowledge(window, acknowledged)\n',
+    '    this.#acknowledge(window, acknowledged)\n',
     '',
     ofWindows('acknowledges them'),
   ),
