@@ -3,7 +3,9 @@
  *
  * @packageDocumentation
  */
+export { diskSpaceOf } from './disk/disk-space.ts'
 export { tryLockFile } from './disk/file-lock.ts'
 export { type Guard, guardDirectory } from './disk/guard.ts'
 export { makeTemporaryDirectory, removeTemporaryDirectory } from './disk/temporary-directory.ts'
+export { type AuditedLevel, openAuditedLevel } from './opening/audited-level.ts'
 export { snapshotIdOf } from './snapshots/snapshot-name.ts'

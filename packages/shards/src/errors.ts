@@ -6,8 +6,13 @@ export type ShardErrorCode =
   | 'SHARD_CLOSED'
   | 'SHARD_CLUSTER_CHANGED'
   | 'SHARD_CLUSTER_UNKNOWN'
+  | 'SHARD_COMMAND_FAILED'
+  | 'SHARD_DEFINITION_MISMATCH'
+  | 'SHARD_DISK_FULL'
   | 'SHARD_INPUT_INVALID'
   | 'SHARD_INPUT_TOO_LARGE'
+  | 'SHARD_LEADERS_LOST'
+  | 'SHARD_LIMIT_EXCEEDED'
   | 'SHARD_LISTENER_OPEN'
   | 'SHARD_LOCKED'
   | 'SHARD_NOT_AUTHORIZED'
@@ -22,6 +27,7 @@ export type ShardErrorCode =
   | 'SHARD_STORAGE_MISMATCH'
   | 'SHARD_TRANSFER_LOST'
   | 'SHARD_UNAVAILABLE'
+  | 'SHARD_VALUE_INVALID'
   | 'SHARD_WRITES_OVERWRITTEN'
 
 /** An error of a shard's server or client. `code` is stable. */
@@ -34,6 +40,9 @@ export class ShardError extends Error {
     this.code = code
   }
 }
+
+/** The built-in storage declines a call, and has changed nothing. Unlike an error of a storage, it keeps its code. */
+export class Declined extends ShardError {}
 
 /** The form in which a {@link ShardError} reaches the caller of a handler. */
 export function refusalOf(

@@ -22,6 +22,16 @@ export const shardMetrics = [
     help: 'Requests that were refused for lack of memory; their clients retry',
   },
   {
+    name: 'shard_command_errors',
+    kind: 'counter',
+    help: "Runs of a definition's commands and queries that have failed; refusals and invalid inputs do not count",
+  },
+  {
+    name: 'shard_disk_full',
+    kind: 'gauge',
+    help: 'With a definition: 1 while less than minFreeBytes is free, and otherwise 0',
+  },
+  {
     name: 'shard_recent_bytes',
     kind: 'gauge',
     help: 'Memory of the recent groups, from which followers catch up',

@@ -53,7 +53,7 @@ export async function openDirectory(path: string, options: AuditOptions): Promis
 }
 
 /** Locks the directory and runs `open`. The lock is held until the result is released. */
-async function guarded<Opened extends LevelDatabase>(
+export async function guarded<Opened extends Pick<LevelDatabase, 'release'>>(
   layout: DirectoryLayout,
   open: () => Promise<Opened>,
 ): Promise<Opened> {
@@ -71,7 +71,7 @@ async function guarded<Opened extends LevelDatabase>(
   }
 }
 
-async function writableDirectory(path: string): Promise<string> {
+export async function writableDirectory(path: string): Promise<string> {
   try {
     await makeDirectory(path)
     await access(path, constants.W_OK)
@@ -111,7 +111,7 @@ async function existingDirectory(path: string): Promise<string> {
  *
  * @throws LOG_DAMAGED, or what the file system throws
  */
-async function checkForLevel(layout: DirectoryLayout): Promise<boolean> {
+export async function checkForLevel(layout: DirectoryLayout): Promise<boolean> {
   const files = await readdir(layout.path)
   const levelFiles = files.includes(basename(layout.level)) ? await readdir(layout.level) : []
   if (levelFiles.includes('CURRENT')) return true
@@ -126,7 +126,7 @@ async function checkForLevel(layout: DirectoryLayout): Promise<boolean> {
  * Makes an empty LevelDB, whole or not at all: LevelDB itself begins with files that it does not sync. What is aside is
  * left of an attempt that a crash ended.
  */
-async function makeLevel(layout: DirectoryLayout): Promise<void> {
+export async function makeLevel(layout: DirectoryLayout): Promise<void> {
   if ((await readdir(layout.path)).includes('CURRENT')) throw exists(layout.path)
   await rm(layout.levelAside, { recursive: true, force: true })
   const level = await createLevel(layout.levelAside)

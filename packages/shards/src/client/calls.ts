@@ -4,6 +4,7 @@ import { errorMessage } from '@quorate/broker/internal'
 import { type Api, isOutcomeUnknown } from '@quorate/transport'
 import { ShardError, type ShardErrorCode } from '../errors.ts'
 import type { ShardAddress } from '../protocol/client-apis.ts'
+import type { Attempt } from '../protocol/command-apis.ts'
 import type { Connections } from '../protocol/connections.ts'
 import type { Route, Routes, ShardName } from './routes.ts'
 
@@ -33,6 +34,8 @@ const backoff = { minMs: 10, maxMs: 250 }
 /** After this wait for a response, the client checks whether the leader has changed. */
 const patienceMs = 1_000
 const late = Symbol('late')
+/** A request may be what kills its leaders. */
+const maxLostLeaders = 2
 
 /** Errors of the RPC layer that another attempt would not cure. */
 const finalCodes: Readonly<Record<string, ShardErrorCode>> = {
@@ -59,35 +62,65 @@ export class Calls {
     body: Omit<Request, keyof ShardAddress>,
     { isRepeatable, route: fixed, signal }: Sending,
   ): Promise<{ readonly response: Response; readonly route: Route }> {
-    const { routes, connections, clock } = this.#ports
     return this.retry(signal, async (deadlineMs) => {
-      const found = fixed ?? routes.to(name)
+      const found = fixed ?? this.#ports.routes.to(name)
       const route = 'shard' in found ? found : await this.until(deadlineMs, found, signal)
-      const timeoutMs = Math.max(1, Math.ceil(deadlineMs - clock.now()))
-      const leader = connections.to(route.address)
+      // Only a deposed leader knows the outcome of its write, and only it can continue its export.
+      const maxChecks = fixed ? Infinity : isRepeatable ? 1 : 3
       try {
-        const request = { ...body, ...route.shard } as Request
-        const pending = leader.request(api, request, { timeoutMs, ...(signal && { signal }) })
-        // Only a deposed leader knows the outcome of its write, and only it can continue its export.
-        const maxChecks = fixed ? Infinity : isRepeatable ? 1 : 3
-        return { response: await this.#watched(pending, route, maxChecks), route }
+        return { response: await this.#request(route, api, body, { deadlineMs, maxChecks, signal }), route }
       } catch (cause) {
-        // Callers that give up early would otherwise stay with a silent leader.
-        if (signal?.aborted === true) routes.check(route)
-        signal?.throwIfAborted()
-        const final = finalOf(cause)?.code
-        // A server of another cluster, which has got the leader's address, may refuse the login or the request.
-        const isStale =
-          final === undefined || final === 'SHARD_OUTCOME_UNKNOWN' || final === 'SHARD_NOT_AUTHORIZED'
-        if (isStale && errorCode(cause) !== 'SHARD_BUSY') routes.forget(route)
-        if (isRepeatable || !isOutcomeUnknown(cause)) throw cause
-        throw new ShardError(
-          'SHARD_OUTCOME_UNKNOWN',
-          `the write may or may not survive: ${errorMessage(cause)}`,
-          { cause },
-        )
+        throw isRepeatable || !mayHaveRun(cause) ? cause : unknownOutcome(cause)
       }
     })
+  }
+
+  /**
+   * Sends a command or a query of a definition, and repeats it after an unknown outcome. See rules 10 and 11 of decision 97.
+   *
+   * @returns the response, and whether an earlier attempt may have taken effect
+   * @throws SHARD_OUTCOME_UNKNOWN instead of any other error after such an attempt; SHARD_LEADERS_LOST for a query
+   */
+  async sendUntilKnown<Request, Response>(
+    name: ShardName,
+    api: Api<Request, Response>,
+    bodyOf: (attempt: Attempt) => Omit<Request, keyof ShardAddress>,
+    { isRepeatable, signal }: Omit<Sending, 'route'>,
+  ): Promise<{ readonly response: Response; readonly isRepeat: boolean }> {
+    /** Of the first attempt with an unknown outcome. */
+    let doubted: Route | undefined
+    let lostLeaders = 0
+    const attempt = async (deadlineMs: number): Promise<{ response: Response; isRepeat: boolean }> => {
+      const found = this.#ports.routes.to(name)
+      const route = 'shard' in found ? found : await this.until(deadlineMs, found, signal)
+      if (doubted !== undefined && !leadsToSameShard(route, doubted))
+        throw new ShardError('SHARD_NOT_FOUND', 'the topic or its cluster has been replaced')
+      const isRepeat = doubted !== undefined
+      const body = bodyOf(isRepeat ? (lostLeaders < maxLostLeaders ? 'repeat' : 'settle') : 'first')
+      try {
+        const response = await this.#request(route, api, body, { deadlineMs, maxChecks: 1, signal })
+        return { response, isRepeat }
+      } catch (cause) {
+        // A leader that reports the unknown outcome itself has survived the request.
+        const isReported = errorCode(cause) === 'SHARD_OUTCOME_UNKNOWN'
+        if (!isReported && !mayHaveRun(cause)) throw cause
+        if (!isReported) lostLeaders += 1
+        if (!isRepeatable) doubted ??= route
+        else if (lostLeaders === maxLostLeaders && finalOf(cause) === undefined) {
+          const message = `the query has lost two leaders, which it may have stopped: ${errorMessage(cause)}`
+          throw new ShardError('SHARD_LEADERS_LOST', message, { cause })
+        }
+        throw isReported ? new Error(errorMessage(cause), { cause }) : cause
+      }
+    }
+    try {
+      return await this.retry(signal, attempt)
+    } catch (error) {
+      signal?.throwIfAborted()
+      if (doubted === undefined) throw error
+      // The message of a timeout says that nothing was written.
+      throw unknownOutcome(errorCode(error) === 'SHARD_UNAVAILABLE' ? (error as Error).cause : error)
+    }
   }
 
   /** Repeats `attempt` until it succeeds, fails for good, or the call's time is over. */
@@ -129,6 +162,32 @@ export class Calls {
     return result
   }
 
+  async #request<Request, Response>(
+    route: Route,
+    api: Api<Request, Response>,
+    body: Omit<Request, keyof ShardAddress>,
+    { deadlineMs, maxChecks, signal }: ShardCallOptions & { deadlineMs: number; maxChecks: number },
+  ): Promise<Response> {
+    const { routes, connections, clock } = this.#ports
+    const timeoutMs = Math.max(1, Math.ceil(deadlineMs - clock.now()))
+    const leader = connections.to(route.address)
+    try {
+      const request = { ...body, ...route.shard } as Request
+      const pending = leader.request(api, request, { timeoutMs, ...(signal && { signal }) })
+      return await this.#watched(pending, route, maxChecks)
+    } catch (cause) {
+      // Callers that give up early would otherwise stay with a silent leader.
+      if (signal?.aborted === true) routes.check(route)
+      signal?.throwIfAborted()
+      const final = finalOf(cause)?.code
+      // A server of another cluster, which has got the leader's address, may refuse the login or the request.
+      const isStale =
+        final === undefined || final === 'SHARD_OUTCOME_UNKNOWN' || final === 'SHARD_NOT_AUTHORIZED'
+      if (isStale && errorCode(cause) !== 'SHARD_BUSY') routes.forget(route)
+      throw cause
+    }
+  }
+
   /** Gives up on a leader that has been deposed, and has not responded for `maxChecks` since. Later requests take the new route. */
   async #watched<Response>(pending: Promise<Response>, route: Route, maxChecks: number): Promise<Response> {
     for (let checks = 0; ;) {
@@ -139,6 +198,20 @@ export class Calls {
       this.#ports.routes.check(route)
     }
   }
+}
+
+/** The client's own errors precede the request. */
+function mayHaveRun(cause: unknown): boolean {
+  return !(cause instanceof ShardError) && isOutcomeUnknown(cause)
+}
+
+function leadsToSameShard(a: Route, b: Route): boolean {
+  return a.shard.topicId === b.shard.topicId && a.clusterChanges === b.clusterChanges
+}
+
+function unknownOutcome(cause: unknown): ShardError {
+  const message = `the write may or may not survive: ${errorMessage(cause)}`
+  return new ShardError('SHARD_OUTCOME_UNKNOWN', message, { cause })
 }
 
 /** Undefined if another attempt may succeed. */

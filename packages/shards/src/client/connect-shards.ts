@@ -25,7 +25,7 @@ import { limitsOf } from '../limits.ts'
 import { readApi, writeApi } from '../protocol/client-apis.ts'
 import { Connections } from '../protocol/connections.ts'
 import { portChecks } from '../server/options.ts'
-import { exportShard, importShard } from './backups.ts'
+import { type BackupPorts, exportShard, importShard } from './backups.ts'
 import { Calls, type ShardCallOptions } from './calls.ts'
 import { Routes, type ShardName } from './routes.ts'
 import { Servers } from './servers.ts'
@@ -116,15 +116,14 @@ const optionsCheck = onlyFields({
 })
 const nameCheck = fields({ topicName: text(249), partitionId: integer(0) })
 
-/**
- * Creates a client of the servers that `serveShards` has started. It connects on the first call. The type arguments are those of the
- * servers' `ShardStorage`.
- *
- * @throws TypeError for invalid options
- */
-export function connectShards<Change = unknown, Result = unknown, Query = unknown, Answer = unknown>(
-  options: ConnectShardsOptions,
-): ShardClient<Change, Result, Query, Answer> {
+/** A client, with the parts that a typed one is built on. */
+interface OpenedClient extends BackupPorts {
+  readonly client: ShardClient
+  readonly inputBytes: number
+}
+
+/** @throws TypeError for invalid options */
+export function openClient(options: ConnectShardsOptions): OpenedClient {
   const {
     servers: given,
     clusterId,
@@ -160,12 +159,12 @@ export function connectShards<Change = unknown, Result = unknown, Query = unknow
   const callPorts = { connections, routes, timeoutMs, clock, random, logger }
   const calls = new Calls(callPorts)
   const ports = { ...callPorts, calls, pieceBytes }
-  const call = async <Value>(
+  const call = async (
     kind: 'read' | 'write',
     shard: ShardName,
     input: unknown,
     signal?: AbortSignal,
-  ): Promise<Value> => {
+  ): Promise<unknown> => {
     const name = checkedOptions(kind, nameCheck, shard)
     const isRepeatable = kind === 'read'
     const body = { bytes: packInput(input, inputBytes) }
@@ -173,9 +172,9 @@ export function connectShards<Change = unknown, Result = unknown, Query = unknow
       isRepeatable,
       signal,
     })
-    return unpackResult(response) as Value
+    return unpackResult(response)
   }
-  return {
+  const client: ShardClient = {
     write: (shard, change, how) => call('write', shard, change, how?.signal),
     read: (shard, query, how) => call('read', shard, query, how?.signal),
     async shardCount(topicName, { signal } = {}) {
@@ -190,9 +189,10 @@ export function connectShards<Change = unknown, Result = unknown, Query = unknow
     close,
     [Symbol.asyncDispose]: close,
   }
+  return { ...ports, client, inputBytes }
 }
 
-function packInput(input: unknown, maxBytes: number): Uint8Array {
+export function packInput(input: unknown, maxBytes: number): Uint8Array {
   let bytes: Uint8Array
   try {
     bytes = packValue(input)
@@ -206,7 +206,7 @@ function packInput(input: unknown, maxBytes: number): Uint8Array {
   )
 }
 
-function unpackResult(bytes: Uint8Array): unknown {
+export function unpackResult(bytes: Uint8Array): unknown {
   try {
     return unpackValue(bytes)
   } catch (cause) {

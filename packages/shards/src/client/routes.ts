@@ -15,6 +15,8 @@ export interface ShardName {
 export interface Route {
   readonly shard: ShardAddress
   readonly address: Address
+  /** How often the client had changed its cluster. A restored copy of a cluster has the same topic ids. */
+  readonly clusterChanges: number
   /** A server has named another leader since. */
   hasMoved: boolean
   isBeingChecked: boolean
@@ -37,13 +39,17 @@ export class Routes {
   readonly #topicIds = new Map<string, string>()
   #refreshedMs: number
   #calls = 0
+  #clusterChanges = 0
 
   constructor(servers: Servers, clock: Clock, timeoutMs: number) {
     this.#barrierMs = Math.min(maxBarrierMs, timeoutMs / 4)
     this.#servers = servers
     this.#clock = clock
     this.#refreshedMs = clock.now()
-    servers.onChange = () => this.#clear()
+    servers.onChange = () => {
+      this.#clusterChanges += 1
+      this.#clear()
+    }
   }
 
   to(name: ShardName): Route | Promise<Route> {
@@ -124,6 +130,7 @@ export class Routes {
     return {
       shard: { topicName, partitionId, topicId },
       address: leader.address,
+      clusterChanges: this.#clusterChanges,
       hasMoved: false,
       isBeingChecked: false,
     }

@@ -23,6 +23,9 @@ export interface Version extends Head {
   readonly bytes: Uint8Array
 }
 
+/** No storage of an application can declare it, so each refuses the effects and snapshots of a server with a definition. */
+export const firstBuiltInRevision = 2 ** 31 + 1
+
 /** "QSV", and the format's number. */
 const magic = 0x51_53_56_01
 const headerBytes = 8

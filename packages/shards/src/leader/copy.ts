@@ -43,6 +43,8 @@ export class Copies {
     // It would keep its place from the copies of other shards.
     if (this.#ports.calls.isHeld(replica.stored.head.key))
       throw new Error("a call of the leader's storage holds the replica")
+    const commands = this.#ports.commands()
+    if (commands !== undefined) await commands.checkCopy(follower, follower.brokerId)
     const { position, isInDoubt } = await link.there('state', {})
     using _pin = replica.stored.history.pin()
     try {

@@ -5,6 +5,7 @@ import { ShardError } from '../errors.ts'
 import type { Term } from '../format/position.ts'
 import type { ReplicaEnd } from '../protocol/replication-apis.ts'
 import type { ReplicaPorts } from '../replica/replica.ts'
+import type { Commands } from './commands.ts'
 
 /** What all leaders of a server share. */
 export interface LeaderPorts extends ReplicaPorts {
@@ -15,6 +16,8 @@ export interface LeaderPorts extends ReplicaPorts {
   readonly remote: (follower: ShardFollower) => ReplicaEnd
   /** The bytes of the waiting requests of all shards, and of their results. */
   readonly waiting: { bytes: number }
+  /** Present on a server with a definition, all of whose writes are commands. */
+  readonly commands: () => Commands | undefined
 }
 
 /** For an error after which nothing is written, and another attempt may succeed. */

@@ -1,4 +1,5 @@
 import { ShardError } from '../errors.ts'
+import type { CommandRequest } from '../protocol/command-apis.ts'
 import { type LeaderPorts, outcomeUnknown, unavailable } from './leader-ports.ts'
 
 /** The client of a request. */
@@ -25,7 +26,9 @@ export interface Waiting {
 }
 
 export interface WaitingWrite extends Waiting {
+  /** The input, if it is a command. */
   readonly change: Uint8Array
+  readonly command: CommandRequest | undefined
   /** The most changes of its group. It is finite once a group with it has failed. */
   maxGroup: number
 }
@@ -76,13 +79,14 @@ export class RequestQueue {
   }
 
   /** @throws SHARD_BUSY */
-  addWrite(change: Uint8Array, caller: Caller): Promise<Response> {
+  addWrite(change: Uint8Array, caller: Caller, command?: CommandRequest): Promise<Response> {
     const write = {
       caller,
       outcome: this.#newOutcome(),
       sinceMs: this.#ports.clock.now(),
       bytes: 0,
       change,
+      command,
       maxGroup: Infinity,
     }
     this.#writes.push(write)
@@ -124,6 +128,11 @@ export class RequestQueue {
     }
     this.#writes.splice(0, count)
     return group
+  }
+
+  /** Returns the commands that have not fitted into their group. */
+  putBack(writes: readonly WaitingWrite[]): void {
+    if (writes.length > 0) this.#writes = [...writes, ...this.#writes]
   }
 
   /** Removes the oldest read. @returns `undefined` if there is none, or if its caller has left */

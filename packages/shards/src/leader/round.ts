@@ -9,6 +9,7 @@ import type { Limits } from '../limits.ts'
 import type { Replica } from '../replica/replica.ts'
 import { maxTurnMs } from '../replica/turns.ts'
 import { CatchUp } from './catch-up.ts'
+import type { Commands } from './commands.ts'
 import { type LeaderPorts, outcomeUnknown, unavailable } from './leader-ports.ts'
 import type { RequestQueue, Response, Waiting, WaitingWrite } from './request-queue.ts'
 
@@ -16,6 +17,12 @@ import type { RequestQueue, Response, Waiting, WaitingWrite } from './request-qu
 const minReadsMs = 100
 /** With distant followers or a slow sync, the reads get this many times the rest of a round, so that they keep their rate. */
 const readsPerOverhead = 8
+
+/** What a round sends to the followers. */
+interface Step {
+  readonly previous: Position
+  readonly group: Version | undefined
+}
 
 /** One round of a leader: it applies the waiting changes, runs the waiting reads, and sends one request to each follower. */
 export class Round {
@@ -30,10 +37,13 @@ export class Round {
   /** Undefined until the shard server has called `apply`. */
   #term: Term | undefined
   #writes: WaitingWrite[] = []
+  /** Also the commands, until their group has effects. */
   readonly #reads: Waiting[] = []
   readonly #responses = new Map<Waiting, Response | Error>()
   /** When it took its requests, plus the time of its reads. */
   #startMs = 0
+  /** The leader's own write of a group of commands, which runs while the group is sent. */
+  #ownWrite: Promise<void> | undefined
   #isAbandoned = false
   #hasTakenRequests = false
   #isConfirmed = false
@@ -59,10 +69,12 @@ export class Round {
       await server().write(this.#partition, {
         apply: () => {
           const term = (this.#term = termOf(this.#partition))
-          return this.#replica.locked(() => this.#apply(term))
+          const commands = this.#ports.commands()
+          return commands ? this.#execute(term, commands) : this.#replica.locked(() => this.#apply(term))
         },
         send: (follower, { previous, group }) => this.#send(follower, previous, group),
       })
+      if (this.#ownWrite !== undefined) await this.#ownWrite
     } catch (error) {
       this.#fail(error)
       return false
@@ -81,14 +93,20 @@ export class Round {
     this.#fail(cause)
   }
 
-  async #apply(term: Term): Promise<{ previous: Position; group: Version | undefined }> {
-    const replica = this.#replica
-    await replica.trust()
-    const previous = replica.position
-    const order = compareTerms(term, previous)
+  /** @returns a positive number if the replica has no version of this term yet */
+  #begin(term: Term): number {
+    const order = compareTerms(term, this.#replica.position)
     if (order < 0) throw this.#ahead(term)
     this.#hasTakenRequests = true
     this.#startMs = this.#ports.clock.now()
+    return order
+  }
+
+  async #apply(term: Term): Promise<Step> {
+    const replica = this.#replica
+    await replica.trust()
+    const previous = replica.position
+    const order = this.#begin(term)
     this.#writes = this.#queue.nextGroup(replica.stored.groupSize.changes)
     const { readCount } = this.#queue
     // Without a version of its own term, the leader could adopt a write that this read has missed.
@@ -98,6 +116,52 @@ export class Round {
     if (group !== undefined) await this.#store(group)
     if (readCount > 0) await this.#runReads(readCount)
     return { previous, group }
+  }
+
+  /** Resolves as soon as the group is known. The replica stays locked until the leader has stored it. */
+  #execute(term: Term, commands: Commands): Promise<Step> {
+    const replica = this.#replica
+    const { promise, resolve, reject } = Promise.withResolvers<Step>()
+    this.#ownWrite = replica.locked(async () => {
+      await replica.trust()
+      const previous = replica.position
+      const isNewTerm = this.#begin(term) > 0
+      if (this.#queue.readCount > 0) await this.#runReads(this.#queue.readCount)
+      const change = await this.#prepare(commands)
+      const group =
+        change !== undefined || (isNewTerm && this.#reads.length > 0)
+          ? nextGroup(replica.stored.head, term, this.#ports.revision, change ? [change] : [])
+          : undefined
+      resolve({ previous, group })
+      if (group === undefined) return
+      await replica.stored.apply([group], 'leader').catch((error: unknown) => {
+        // The followers may have this position, which the next group would get too.
+        commands.fail(error)
+        throw error
+      })
+    })
+    this.#ownWrite.catch(reject)
+    return promise
+  }
+
+  /** @returns the effects of the commands that it has run */
+  async #prepare(commands: Commands): Promise<Uint8Array | undefined> {
+    const taken = this.#isAbandoned ? [] : this.#queue.nextGroup(Infinity)
+    if (taken.length === 0) return undefined
+    const readCount = this.#reads.length
+    for (const write of taken) this.#reads.push(write)
+    const requests = taken.map(({ command }) => command!)
+    const { change, responses } = await this.#replica.stored.call('prepare', () =>
+      commands.prepare(this.#partition, requests),
+    )
+    // Their callers have been told that nothing is written.
+    if (this.#isAbandoned) throw new Error('the round has been abandoned')
+    this.#queue.putBack(taken.splice(responses.length))
+    for (const [index, response] of responses.entries())
+      this.#keep(taken[index]!, response instanceof Uint8Array ? { bytes: response } : response)
+    this.#reads.length = readCount + (change === undefined ? taken.length : 0)
+    if (change !== undefined) this.#writes = taken
+    return change
   }
 
   async #store(group: Version): Promise<void> {
@@ -153,7 +217,7 @@ export class Round {
   }
 
   async #send(follower: ShardFollower, previous: Position, group: Version | undefined): Promise<void> {
-    const { remote, isInSync } = this.#ports
+    const { remote, isInSync, commands } = this.#ports
     const there = remote(follower)
     this.hasSent = true
     const position = await there('append', { previous, groups: group === undefined ? [] : [group.bytes] })
@@ -166,6 +230,7 @@ export class Round {
         this.#ports,
       ).remainingGroups()
     this.#isConfirmed ||= isInSync(follower)
+    if (this.#writes.length > 0) commands()?.checkWritten(this.#partition, follower.brokerId)
   }
 
   async #confirmReads(): Promise<void> {

@@ -3,6 +3,7 @@ import type { PartitionName } from '@quorate/broker/internal'
 import { unpackValue } from '@quorate/store/internal'
 import type { Piece } from '../format/snapshot-stream.ts'
 import type { Waited } from '../protocol/client-apis.ts'
+import type { CommandRequest } from '../protocol/command-apis.ts'
 import type { StepRequest } from '../protocol/replication-apis.ts'
 import type { Replica } from '../replica/replica.ts'
 import { Copies } from './copy.ts'
@@ -38,12 +39,12 @@ export class Shard {
     })
   }
 
-  async write(change: Uint8Array, caller: Caller): Promise<Uint8Array> {
-    return (await this.#served(this.#queue.addWrite(change, caller))).bytes
+  async write(change: Uint8Array, caller: Caller, command?: CommandRequest): Promise<Uint8Array> {
+    return (await this.#served(this.#queue.addWrite(change, caller, command))).bytes
   }
 
   /** @param query - serialized, because a waiting one is counted by its bytes */
-  async read(query: Uint8Array, caller: Caller): Promise<Uint8Array> {
+  read(query: Uint8Array, caller: Caller): Promise<Uint8Array> {
     const { stored } = this.replica
     const read = async (): Promise<Response> => {
       const result = await stored.call('query', () => stored.data.query(unpackValue(query)))
@@ -51,7 +52,12 @@ export class Shard {
       if ('bytes' in response) return response
       throw response
     }
-    return (await this.#served(this.#queue.addRead(read, query.length, caller))).bytes
+    return this.confirmed(read, query.length, caller)
+  }
+
+  /** Runs `read` in a round, under the replica's lock. */
+  async confirmed(read: () => Promise<Response>, inputBytes: number, caller: Caller): Promise<Uint8Array> {
+    return (await this.#served(this.#queue.addRead(read, inputBytes, caller))).bytes
   }
 
   /** The first piece is a read, so the snapshot has every acknowledged write, and nothing that an election could undo. */

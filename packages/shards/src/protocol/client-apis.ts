@@ -10,6 +10,7 @@ export const step = { stream: z.string().max(200), index: z.int().min(0) }
 const name = { topicName: z.string().max(249), partitionId: z.int().min(0) }
 /** Rights name the topic. Its id keeps a request from a later topic of that name, and from another cluster. */
 const shard = { ...name, topicId: z.string().max(100) }
+export { shard as shardAddress }
 export type ShardAddress = z.infer<z.ZodObject<typeof shard>>
 
 const clusterId = z.string().max(1_000)

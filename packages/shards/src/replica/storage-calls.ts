@@ -1,6 +1,6 @@
 import type { Cancel, Clock } from '@quorate/base'
 import { errorMessage } from '@quorate/broker/internal'
-import { ShardError } from '../errors.ts'
+import { Declined, ShardError } from '../errors.ts'
 import type { ShardMetrics } from '../metrics.ts'
 import { Turns } from './turns.ts'
 
@@ -13,6 +13,7 @@ export type StorageMethod =
   | 'install'
   | 'list'
   | 'open'
+  | 'prepare'
   | 'query'
   | 'remove'
   | 'return'
@@ -98,6 +99,7 @@ export class StorageCalls {
       if (this.#streaks.size > 0 && method !== 'install' && method !== 'snapshot') this.succeeded(method, key)
       return result
     } catch (cause) {
+      if (cause instanceof Declined) throw cause
       const message = `${method}${key && ` of ${key}`} has thrown: ${errorMessage(cause)}`
       const error = new ShardError('SHARD_STORAGE_FAILED', message, { cause })
       metrics.add('shard_storage_errors', 1)

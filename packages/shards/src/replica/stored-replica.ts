@@ -2,7 +2,14 @@ import { afterOthers, type Clock, errorCode, type Logger } from '@quorate/base'
 import { unpackValue } from '@quorate/store/internal'
 import { ShardError } from '../errors.ts'
 import { emptyPosition, isSame } from '../format/position.ts'
-import { decodeVersion, emptyHead, type Head, headOf, type Version } from '../format/version.ts'
+import {
+  decodeVersion,
+  emptyHead,
+  firstBuiltInRevision,
+  type Head,
+  headOf,
+  type Version,
+} from '../format/version.ts'
 import type { ShardMetrics } from '../metrics.ts'
 import type { ShardReplica } from '../storage.ts'
 import { GroupSize } from './group-size.ts'
@@ -136,7 +143,10 @@ export class StoredReplica {
   checkRevision(revision: number): void {
     const { maxRevision, report } = this.#ports
     if (revision <= maxRevision) return
-    const message = `${this.head.key} needs revision ${revision}, but this server's maxRevision is ${maxRevision}; deploy code that supports it`
+    const message =
+      revision < firstBuiltInRevision
+        ? `${this.head.key} needs revision ${revision}, but this server's maxRevision is ${maxRevision}; deploy code that supports it`
+        : `${this.head.key} belongs to servers with a definition, and this server has none or runs an earlier release`
     const error = new ShardError('SHARD_REVISION_UNSUPPORTED', message)
     report(error)
     throw error

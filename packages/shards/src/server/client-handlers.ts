@@ -27,50 +27,54 @@ export interface ClientPorts extends LocatePorts, Pick<LeaderPorts, 'calls' | 'l
   readonly query: z.ZodType
 }
 
+/** @param ifFailed - replaces a response if the storage has failed meanwhile */
+export function clientHandler<Request, Response>(
+  { calls, metrics }: ClientPorts,
+  api: Api<Request, Response>,
+  ifFailed: (cause: unknown) => ShardError,
+  handler: ApiHandler<Request, Response>,
+): HandledApi {
+  return handle(api, async (request, context) => {
+    try {
+      const response = await handler(request, context)
+      if (calls.failure !== undefined) throw ifFailed(storageFailed(calls.failure))
+      return response
+    } catch (error) {
+      if (errorCode(error) === 'SHARD_BUSY') metrics.add('shard_busy_refusals', 1)
+      throw error instanceof ShardError ? refusalOf(error) : error
+    }
+  })
+}
+
 export function clientHandlers(ports: ClientPorts): HandledApi[] {
-  const { calls, change, query, limits } = ports
-  /** @param ifFailed - replaces a response if the storage has failed meanwhile */
-  const serve = <Request, Response>(
-    api: Api<Request, Response>,
-    ifFailed: (cause: unknown) => ShardError,
-    handler: ApiHandler<Request, Response>,
-  ): HandledApi =>
-    handle(api, async (request, context) => {
-      try {
-        const response = await handler(request, context)
-        if (calls.failure !== undefined) throw ifFailed(storageFailed(calls.failure))
-        return response
-      } catch (error) {
-        if (errorCode(error) === 'SHARD_BUSY') ports.metrics.add('shard_busy_refusals', 1)
-        throw error instanceof ShardError ? refusalOf(error) : error
-      }
-    })
+  const { change, query, limits } = ports
   return [
     locateHandler(ports),
-    serve(writeApi, outcomeUnknown, (request, context) =>
+    clientHandler(ports, writeApi, outcomeUnknown, (request, context) =>
       ledShard(request, ports).write(
         parsedInput('change', change, request.bytes, limits),
         new RpcCaller(context, request.bytes.length),
       ),
     ),
-    serve(readApi, unavailable, (request, context) =>
+    clientHandler(ports, readApi, unavailable, (request, context) =>
       ledShard(request, ports).read(
         parsedInput('query', query, request.bytes, limits),
         new RpcCaller(context, request.bytes.length),
       ),
     ),
     // An export continues through an election.
-    serve(exportApi, unavailable, async ({ stream, index, maxBytes, ...shard }, context) => {
+    clientHandler(ports, exportApi, unavailable, async ({ stream, index, maxBytes, ...shard }, context) => {
       const { waitedMs, ...piece } = await (
         index === 0 ? ledShard(shard, ports) : transferredShard(shard, ports)
       ).export({ stream: streamOf(stream, context.principal), index, maxBytes }, new RpcCaller(context, 0))
       return context.version === 0 ? piece : { ...piece, waitedMs }
     }),
-    serve(endExportApi, unavailable, ({ stream, ...shard }, { principal }) => {
+    clientHandler(ports, endExportApi, unavailable, ({ stream, ...shard }, { principal }) => {
       localShard(shard, ports)?.replica.abandon(streamOf(stream, principal))
       return null
     }),
-    serve(
+    clientHandler(
+      ports,
       importApi,
       outcomeUnknown,
       async ({ stream, index, bytes, isLast, ...shard }, { principal, version }) => {
@@ -88,7 +92,7 @@ export function clientHandlers(ports: ClientPorts): HandledApi[] {
   ]
 }
 
-class RpcCaller implements Caller {
+export class RpcCaller implements Caller {
   readonly inputBytes: number
   readonly #context: RpcContext
 
@@ -121,7 +125,7 @@ function transferredShard(address: ShardAddress, ports: ClientPorts): Shard {
   throw new ShardError('SHARD_TRANSFER_LOST', 'the replica has left this server; start the export again')
 }
 
-function ledShard(address: ShardAddress, ports: ClientPorts): Shard {
+export function ledShard(address: ShardAddress, ports: ClientPorts): Shard {
   const { topicId, topicName, partitionId } = address
   const shard = localShard(address, ports)
   const broker = ports.broker()

@@ -35,7 +35,7 @@ export function parsedInput(
 }
 
 /** The schema's own `safeParse` drops the promise of an asynchronous refinement, whose rejection would then end the process. */
-function safeParse(schema: z.ZodType, value: unknown): z.ZodSafeParseResult<unknown> {
+export function safeParse(schema: z.ZodType, value: unknown): z.ZodSafeParseResult<unknown> {
   // The option needs only `safeParse`, which a schema of zod 3 has too.
   if (!('_zod' in schema)) return (schema as z.ZodType).safeParse(value)
   const result = schema._zod.run({ value, issues: [] }, {})

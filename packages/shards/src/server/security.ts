@@ -4,6 +4,7 @@ import { securityOf } from '@quorate/store/internal'
 import type { Authorization, Need, NeedsOf } from '@quorate/transport'
 import type { ShardErrorCode } from '../errors.ts'
 import { endExportApi, exportApi, importApi, locateApi, readApi, writeApi } from '../protocol/client-apis.ts'
+import { executeApi, queryApi, roomApi } from '../protocol/command-apis.ts'
 import { replicationApis } from '../protocol/replication-apis.ts'
 import type { ParsedOptions } from './options.ts'
 
@@ -28,9 +29,9 @@ const clusterAction: NeedsOf = () => [
 /** The required permissions, by API key. */
 const needs: ReadonlyMap<number, NeedsOf> = new Map([
   [locateApi.key, onTopic('read', 'write', 'describe')],
-  ...[readApi, exportApi, endExportApi].map(({ key }) => [key, onTopic('read')] as const),
-  ...[writeApi, importApi].map(({ key }) => [key, onTopic('write')] as const),
-  ...Object.values(replicationApis).map(({ key }) => [key, clusterAction] as const),
+  ...[readApi, queryApi, exportApi, endExportApi].map(({ key }) => [key, onTopic('read')] as const),
+  ...[writeApi, executeApi, importApi].map(({ key }) => [key, onTopic('write')] as const),
+  ...[...Object.values(replicationApis), roomApi].map(({ key }) => [key, clusterAction] as const),
 ])
 
 export function withNeeds(given: NonNullable<ParsedOptions['authorization']>): Authorization {

@@ -17,7 +17,8 @@ import { StorageCalls, storageFailed } from '../replica/storage-calls.ts'
 import { Places } from '../replica/transfers.ts'
 import { Assignments } from './assignments.ts'
 import { clientHandlers } from './client-handlers.ts'
-import { type Disk, openDisk } from './disk.ts'
+import type { Disk } from './disk.ts'
+import type { Extension } from './extension.ts'
 import { LocalShards } from './local-shards.ts'
 import { parseOptions, type ServeShardsOptions } from './options.ts'
 import { followerHandlers, remoteEnd } from './peers.ts'
@@ -44,29 +45,14 @@ export interface ShardService extends AsyncDisposable {
 /** The limit on waiting bytes refuses clients long before it, so that they cannot crowd out the leaders of other servers. */
 const maxInFlightRequests = 1_000_000
 
-/**
- * Starts a server that replicates every partition that the controller assigns to it, as a state machine on `storage`. It registers
- * in the background; `broker.ready()` waits for that.
- *
- * Writes and reads are linearizable. A write is acknowledged once every replica of the ISR has stored it, and the ISR has
- * `min.insync.replicas`. It checks the label and every stored version before it registers or removes anything.
- *
- * @throws TypeError for invalid options; SHARD_LOCKED, SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED, SHARD_REVISION_UNSUPPORTED,
- *   BROKER_STORAGE_MISMATCH, TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID
- */
-export function serveShards<Change, Query, D extends Controller = Controller>(
-  options: ServeShardsOptions<Change, Query, D>,
-): Promise<ShardService> {
-  return serveOn(options, openDisk)
-}
-
-/** {@link serveShards} with its disk as a port, and with smaller limits, for a simulation. */
+/** Starts a server. Its disk is a port, and a simulation passes smaller limits. */
 export async function serveOn<Change, Query, D extends Controller = Controller>(
   given: ServeShardsOptions<Change, Query, D>,
   diskAt: (path: string) => Promise<Disk>,
   smallerLimits: Partial<Limits> = {},
+  extension?: Extension,
 ): Promise<ShardService> {
-  const options = parseOptions(given)
+  const options = { ...parseOptions(given), ...(extension && { revision: extension.revision }) }
   const {
     others,
     clock,
@@ -93,6 +79,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
   let server: ShardServer | undefined
   let hosted: HostedServer | undefined
   let shutdown: Shutdown | undefined
+  let extended: Awaited<ReturnType<Extension['open']>> | undefined
   const report = errorReporter(logger, clock)
   const calls = new StorageCalls({
     maxLagMs,
@@ -107,6 +94,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
     },
   })
   const onFailed = (cause: unknown): void => {
+    if (calls.failure !== undefined) return
     calls.failure = isInstance(cause, Error) ? cause : storageFailed(cause)
     shutdown?.fail(calls.failure)
   }
@@ -132,6 +120,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
       followedImports: new Places(limits.followedImports),
     },
     waiting: { bytes: 0 },
+    commands: () => extended?.commands,
     server: () => server!,
     remote: (follower) => remoteEnd(follower, store, connections),
     termOf: (name) => [
@@ -146,26 +135,35 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
   const parts = closers()
   try {
     const disk = parts.add(await diskAt(options.path))
+    const hasLabel = disk.label !== undefined
+    if (extension !== undefined) {
+      const brokerEpoch = (): number | undefined => server?.broker.brokerEpoch
+      const host = { ...ports, id: others.id, store, connections, hasLabel, brokerEpoch, fail: onFailed }
+      extended = parts.add(await extension.open(host))
+    }
     parts.add(calls)
-    await parts.add(shards).openStored(disk.label !== undefined)
+    await parts.add(shards).openStored(hasLabel)
     parts.add(connections)
     const broker = (): Broker | undefined => (shutdown?.hasBegun === false ? server?.broker : undefined)
+    const labelledClusterId = disk.label?.clusterId
+    const clientPorts = {
+      ...options,
+      store,
+      shards,
+      calls,
+      limits,
+      metrics,
+      logger,
+      broker,
+      labelledClusterId,
+    }
     const listener = parts.add(
       await serveRpc({
         transport,
         address: options.listen,
         handlers: [
-          ...clientHandlers({
-            ...options,
-            store,
-            shards,
-            calls,
-            limits,
-            metrics,
-            logger,
-            broker,
-            labelledClusterId: disk.label?.clusterId,
-          }),
+          ...clientHandlers(clientPorts),
+          ...(extended?.handlers(clientPorts) ?? []),
           ...followerHandlers(() => server, shards, calls),
         ],
         ...(authentication && authorization && { authentication, authorization: withNeeds(authorization) }),

@@ -25,7 +25,7 @@ export const shard = { topicName: 'marks', partitionId: 0 }
 
 type ServerOptions = Partial<ServeShardsOptions<string, null>> & { limits?: Partial<Limits> }
 
-interface ClusterOptions {
+export interface ClusterOptions {
   readonly ids?: number[]
   /** The replicas of each shard of the topic `marks`. */
   readonly assignments?: number[][]
@@ -56,10 +56,14 @@ export class Cluster {
     this.client = this.connect()
   }
 
-  static async open(t: Test, options: ClusterOptions = {}) {
+  static async open<Self extends Cluster>(
+    this: new (t: Test, options: ClusterOptions) => Self,
+    t: Test,
+    options: ClusterOptions = {},
+  ) {
     const { ids = [11, 12, 13], assignments = [ids] } = options
     if (!existsSync(t.testdirName)) t.testdir()
-    const cluster = new Cluster(t, options)
+    const cluster = new this(t, options)
     t.teardown(() => cluster.close())
     await cluster.openController()
     await cluster.controller.execute.beginCluster({ clusterId: `cluster-${clusters}` })
@@ -154,12 +158,16 @@ export class Cluster {
       },
       ...given,
     }
-    const service = await serveOn(options, openDisk, limits).catch(async (error: unknown) => {
+    const service = await this.serve(options, limits).catch(async (error: unknown) => {
       await store.close()
       throw error
     })
     this.servers.set(id, { service, store })
     return service
+  }
+
+  serve(options: ServeShardsOptions<string, null>, limits?: Partial<Limits>) {
+    return serveOn(options, openDisk, limits)
   }
 
   async start(...ids: number[]) {

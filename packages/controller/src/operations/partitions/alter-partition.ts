@@ -24,6 +24,8 @@ const wanted = {
     .array(z.object({ brokerId: z.int(), brokerEpoch: z.int().default(-1) }))
     .max(1_000)
     .default([]),
+  /** The leader leaves the ISR, and one of the proposed members, which must be in it already, is elected. Kafka has no such field. */
+  resigns: z.literal(true).optional(),
 }
 type Wanted = Row<typeof wanted>
 
@@ -33,7 +35,7 @@ type Altered = Pick<Partition, 'leaderEpoch' | 'isr' | 'leaderRecoveryState' | '
 }
 
 /**
- * Changes ISRs at the request of the partitions' leaders. A change that completes a reassignment may move the leadership;
+ * Changes ISRs at the request of the partitions' leaders. A resignation, or a change that completes a reassignment, moves the leadership;
  * NEW_LEADER_ELECTED is the only error that comes with a change. For a leader with `isCaughtUp`, an unchanged ISR also raises the
  * partition epoch.
  *
@@ -117,7 +119,10 @@ function faultOf(tx: Cluster, { brokerId, before, want }: Asked): Parameters<typ
       'INVALID_REQUEST',
       `the ISR must be a subset of the replicas [${replicas.join(', ')}], without duplicates`,
     ]
-  if (!isr.includes(leader)) return ['INVALID_REQUEST', `the ISR must include the leader ${leader}`]
+  if (want.resigns && (isr.length === 0 || isr.some((id) => id === leader || !before.isr.includes(id))))
+    return ['INVALID_REQUEST', 'a leader that resigns must propose other members of the ISR, and not itself']
+  if (!want.resigns && !isr.includes(leader))
+    return ['INVALID_REQUEST', `the ISR must include the leader ${leader}`]
   if (want.leaderRecoveryState === 1 && isr.length > 1)
     return ['INVALID_REQUEST', 'the ISR must hold only the leader while it recovers']
   if (want.leaderRecoveryState === 1 && leaderRecoveryState === 0)

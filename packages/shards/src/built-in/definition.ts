@@ -1,0 +1,212 @@
+import { crc32 } from 'node:zlib'
+import { checkedOptions, integer, matching, onlyFields, text, withDefault } from '@quorate/base'
+import { topicNameFault } from '@quorate/controller'
+import { strictSchema } from '@quorate/store/internal'
+import { z } from 'zod'
+import { maxNameLength } from '../protocol/command-apis.ts'
+import { checkValueSchema } from './values.ts'
+
+/** Values by a string key. Each shard has its own rows of each table. */
+export interface ShardTable<Value extends z.ZodType = z.ZodType> {
+  readonly kind: 'shard table'
+  readonly name: string
+  readonly value: Value
+}
+
+/** Selects rows. Keys are in the order of their UTF-8 bytes. */
+export interface ShardRange {
+  readonly gt?: string | undefined
+  readonly gte?: string | undefined
+  readonly lt?: string | undefined
+  readonly lte?: string | undefined
+  /** Begins with the last key. @default false */
+  readonly reverse?: boolean | undefined
+  /** The most rows. @default all */
+  readonly limit?: number | undefined
+}
+
+/** A table in a query. A key is a well-formed string of up to 1,024 bytes of UTF-8. Each value is a new copy. */
+export interface ShardTableReader<Value extends z.ZodType = z.ZodType> {
+  /** @throws SHARD_VALUE_INVALID if the stored value does not fit the schema, or has a field that the schema lacks */
+  get(key: string): z.output<Value> | undefined
+  /**
+   * Resolves with the rows as they were at the call.
+   *
+   * @throws SHARD_VALUE_INVALID; SHARD_LIMIT_EXCEEDED beyond 4 MiB, in which each row counts its key, its value and 64 bytes
+   */
+  range(range?: ShardRange): Promise<[key: string, value: z.output<Value>][]>
+}
+
+/** A table in a command, which reads its own writes. */
+export interface ShardTableWriter<Value extends z.ZodType = z.ZodType> extends ShardTableReader<Value> {
+  /** @throws SHARD_VALUE_INVALID; SHARD_LIMIT_EXCEEDED once the command's writes take about 1 MiB */
+  set(key: string, value: z.input<Value>): void
+  delete(key: string): void
+}
+
+/** Where a command or a query runs. */
+export interface ShardAt {
+  /** The key by which the client has routed the call. Reading it throws if a query has named a shard's number instead. */
+  readonly key: string
+  /** From 0 to the definition's `shards`, less one. */
+  readonly shard: number
+}
+
+type Tables = Readonly<Record<string, ShardTable>>
+type Readers<Uses extends Tables> = { readonly [Name in keyof Uses]: ShardTableReader<Uses[Name]['value']> }
+type Writers<Uses extends Tables> = { readonly [Name in keyof Uses]: ShardTableWriter<Uses[Name]['value']> }
+type Fields = z.ZodRawShape | z.ZodObject
+type ObjectOf<Given extends Fields> = Given extends z.ZodRawShape ? z.ZodObject<Given> : Given
+
+/** A command or a query. */
+export interface ShardProcedure<Kind extends 'command' | 'query', Input = unknown, Result = unknown> {
+  readonly kind: `shard ${Kind}`
+  readonly uses: Tables
+  readonly input: z.ZodType<unknown, Input>
+  readonly run: (tx: never, input: never, at: ShardAt) => Result
+}
+
+export type Procedures<Kind extends 'command' | 'query'> = Readonly<Record<string, ShardProcedure<Kind>>>
+
+/** What {@link defineShards} returns. Servers and clients share it. */
+export interface ShardDefinition<
+  Commands extends Procedures<'command'> = Procedures<'command'>,
+  Queries extends Procedures<'query'> = Procedures<'query'>,
+> {
+  readonly kind: 'shard definition'
+  /** For `createTopics`, which also needs a `replicationFactor`. It sets `min.insync.replicas` to 2. */
+  readonly topic: {
+    readonly name: string
+    readonly numPartitions: number
+    readonly configs: { name: string; value: string }[]
+  }
+  readonly commands: Commands
+  readonly queries: Queries
+}
+
+const maxShards = 100_000
+
+/**
+ * Declares a table. Its values are checked when they are set and when they are read, and an unknown field is an error at any depth.
+ *
+ * @param name - up to 100 letters, digits, `_` and `-`. It is stored with each row, so a new name is a new, empty table
+ * @throws TypeError for a schema that could change a stored value: a transform, pipe, codec, `overwrite`, `coerce` or `catch`
+ */
+export function shardTable<Value extends z.ZodType>(name: string, value: Value): ShardTable<Value> {
+  if (typeof name !== 'string' || !/^[\w-]{1,100}$/.test(name))
+    throw new TypeError('shardTable: the name must have 1 to 100 letters, digits, _ and -')
+  if (!isSchema(value))
+    throw new TypeError(`shardTable: ${name} needs one schema of zod 4; wrap fields in z.object`)
+  checkValueSchema(name, value)
+  return Object.freeze({ kind: 'shard table', name, value })
+}
+
+/**
+ * Declares a command, which runs on the leader of its key's shard. Its writes are atomic: if it throws or returns `refuse(...)`, nothing
+ * is written. It may read the clock and random numbers. It can run more than once before it takes effect, so it must change nothing but
+ * `tx`. Its shard waits for it, and so an asynchronous one fails after 1 s.
+ *
+ * @param input - the schemas of its fields, or a `z.object`. An unknown field is refused
+ * @throws TypeError
+ */
+export function shardCommand<Uses extends Tables, Input extends Fields, Result>(
+  uses: Uses,
+  input: Input,
+  run: (tx: Writers<Uses>, input: z.output<ObjectOf<Input>>, at: ShardAt) => Result,
+): ShardProcedure<'command', z.input<ObjectOf<Input>>, Result> {
+  return procedure('command', uses, input, run)
+}
+
+/** Declares a linearizable query. It is like {@link shardCommand}, but it cannot write. @throws TypeError */
+export function shardQuery<Uses extends Tables, Input extends Fields, Result>(
+  uses: Uses,
+  input: Input,
+  run: (tx: Readers<Uses>, input: z.output<ObjectOf<Input>>, at: ShardAt) => Result,
+): ShardProcedure<'query', z.input<ObjectOf<Input>>, Result> {
+  return procedure('query', uses, input, run)
+}
+
+const definitionCheck = onlyFields({
+  name: text(249),
+  shards: integer(1, maxShards),
+  commands: withDefault(matching<object>('an object', isObject), {}),
+  queries: withDefault(matching<object>('an object', isObject), {}),
+})
+
+/**
+ * Defines a sharded service, for `serveShards` and `connectShards`. A key's shard is the CRC-32 of its UTF-8 bytes, modulo `shards`.
+ *
+ * @throws TypeError
+ */
+export function defineShards<
+  Commands extends Procedures<'command'> = {},
+  Queries extends Procedures<'query'> = {},
+>(definition: {
+  /** The name of its topic. */
+  readonly name: string
+  /** The number of shards. It cannot change once one is written. */
+  readonly shards: number
+  readonly commands?: Commands
+  readonly queries?: Queries
+}): ShardDefinition<Commands, Queries> {
+  const { name, shards, commands, queries } = checkedOptions('defineShards', definitionCheck, definition)
+  const fault = topicNameFault(name)
+  if (fault !== undefined) throw new TypeError(`defineShards: ${fault}`)
+  const tables = new Map<string, ShardTable>()
+  const checked = (all: object, kind: 'command' | 'query', maker: string): object => {
+    for (const [key, given] of Object.entries(all) as [string, ShardProcedure<typeof kind> | undefined][]) {
+      if (given?.kind !== `shard ${kind}`)
+        throw new TypeError(`defineShards: the ${kind} ${key} was not made by ${maker}`)
+      if (key.length > maxNameLength || key === 'then')
+        throw new TypeError(`defineShards: a ${kind} cannot be named ${key}`)
+      for (const table of Object.values(given.uses)) {
+        if ((tables.get(table.name) ?? table).value !== table.value)
+          throw new TypeError(`defineShards: two tables are named ${table.name}`)
+        tables.set(table.name, table)
+      }
+    }
+    return Object.freeze({ ...all })
+  }
+  const configs = [{ name: 'min.insync.replicas', value: '2' }]
+  return Object.freeze({
+    kind: 'shard definition',
+    topic: Object.freeze({ name, numPartitions: shards, configs }),
+    commands: checked(commands, 'command', 'shardCommand') as Commands,
+    queries: checked(queries, 'query', 'shardQuery') as Queries,
+  })
+}
+
+export function isDefinition(given: unknown): given is ShardDefinition {
+  return (given as Partial<ShardDefinition> | undefined)?.kind === 'shard definition'
+}
+
+/** Stored data depends on this rule. */
+export function shardOf(key: string, shards: number): number {
+  return crc32(key) % shards
+}
+
+function procedure<Kind extends 'command' | 'query', Input, Result>(
+  kind: Kind,
+  uses: Tables,
+  fields: Fields,
+  run: (tx: never, input: never, at: ShardAt) => Result,
+): ShardProcedure<Kind, Input, Result> {
+  const invalid = (reason: string): TypeError =>
+    new TypeError(`${kind === 'command' ? 'shardCommand' : 'shardQuery'}: ${reason}`)
+  if (!isObject(uses) || Object.values(uses).some((table) => table?.kind !== 'shard table'))
+    throw invalid('the first argument must be an object of tables from shardTable')
+  if (!isSchema(fields) && !(isObject(fields) && Object.values(fields).every(isSchema)))
+    throw invalid('the second argument must be an object of schemas of zod 4, or a z.object')
+  if (typeof run !== 'function') throw invalid('the third argument must be a function')
+  // An older leader must refuse a new field, and not drop it.
+  const input = strictSchema(isSchema(fields) ? fields : z.object(fields)) as z.ZodType<unknown, Input>
+  return Object.freeze({ kind: `shard ${kind}` as const, uses: { ...uses }, input, run })
+}
+
+function isObject(given: unknown): given is object {
+  return typeof given === 'object' && given !== null && !Array.isArray(given)
+}
+
+function isSchema(given: unknown): given is z.ZodType {
+  return isObject(given) && '_zod' in given
+}

@@ -1,0 +1,140 @@
+import { packValue } from '@quorate/store/internal'
+import { ShardError } from '../errors.ts'
+import type { Prepared } from '../leader/commands.ts'
+import type { CommandRequest, QueryRequest } from '../protocol/command-apis.ts'
+import type { Host } from '../server/extension.ts'
+import type { ShardDefinition } from './definition.ts'
+import { encodeEffects, encodeHead, headRow, type Outcome, outcomes, periodMs } from './format.ts'
+import { Overlay } from './overlay.ts'
+import { errorOutcome, failure, runProcedure } from './procedures.ts'
+import { maxReceiptOverheadBytes, Receipt } from './receipts.ts'
+import type { TableReplica } from './table-replica.ts'
+import { tooLarge } from './transaction.ts'
+
+/** A group takes no further command after this long. */
+const maxGroupMs = 50
+/** How long a receipt outlives its call's deadline. */
+const graceMs = 60_000
+
+/** Runs the commands and queries of a leader. It follows rules 1 to 8 of decision 97, and stores nothing. */
+export class Executor {
+  readonly #definition: ShardDefinition
+  readonly #host: Host
+
+  constructor(definition: ShardDefinition, host: Host) {
+    this.#definition = definition
+    this.#host = host
+  }
+
+  /** @param fullDisk - why commands that put are refused, if they are */
+  async prepare(
+    replica: TableReplica,
+    requests: readonly CommandRequest[],
+    fullDisk: string | undefined,
+  ): Promise<Prepared> {
+    const { clock, limits } = this.#host
+    const mismatch = this.#mismatch(replica, requests[0]!)
+    if (mismatch !== undefined) return { change: undefined, responses: requests.map(() => mismatch) }
+    const floorMs = replica.head?.floorMs ?? 0
+    const maxBytes = limits.inputBytes - maxReceiptOverheadBytes
+    const group = new Overlay(replica)
+    const responses: Uint8Array[] = []
+    const endMs = clock.now() + maxGroupMs
+    let responseBytes = 0
+    let lastDeadlineMs = 0
+    for (const request of requests) {
+      if (responses.length > 0 && (responseBytes > limits.groupBytes || clock.now() > endMs)) break
+      if (request.deadlineMs < floorMs) {
+        const nowMs = Math.max(floorMs + graceMs, Math.floor(clock.wallTime()))
+        responses.push(packValue([outcomes.expired, nowMs] satisfies Outcome))
+        continue
+      }
+      const receipt = new Receipt(group, request)
+      let outcome = receipt.find()
+      if (outcome === undefined) {
+        const own = new Overlay(replica, group)
+        const running = this.#run(request, own, maxBytes)
+        outcome = running instanceof Uint8Array ? running : await running
+        const refusal = this.#refusalOf(request, own, outcome.length, maxBytes, fullDisk)
+        if (refusal !== undefined) own.clear()
+        outcome = refusal ?? outcome
+        // It runs again, as the first of the next group.
+        if (
+          group.bytes > 0 &&
+          group.bytes + own.bytes + outcome.length > Math.min(limits.groupBytes, maxBytes)
+        )
+          break
+        for (const [row, value] of own.effects) group.set(row, value)
+        // A repeat always leaves a receipt, because an earlier attempt may yet arrive.
+        if (own.bytes > 0 || request.attempt !== 'first') {
+          receipt.store(outcome)
+          lastDeadlineMs = Math.max(lastDeadlineMs, request.deadlineMs)
+        }
+      }
+      responses.push(outcome)
+      responseBytes += outcome.length
+    }
+    if (group.bytes === 0) return { change: undefined, responses }
+    this.#raiseFloor(replica, group, requests[0]!, lastDeadlineMs)
+    return { change: packValue(encodeEffects(group.effects)), responses }
+  }
+
+  /** @returns the packed outcome, or why the shard serves nothing */
+  async query(replica: TableReplica, request: QueryRequest): Promise<Uint8Array | ShardError> {
+    const mismatch = this.#mismatch(replica, request)
+    if (mismatch !== undefined) return mismatch
+    const transaction = { overlay: new Overlay(replica), maxBytes: 0, isOpen: true }
+    const outcome = await runProcedure(this.#definition.queries, request, transaction, this.#host)
+    const { resultBytes } = this.#host.limits
+    if (outcome.length <= resultBytes) return outcome
+    const message = `its result has ${outcome.length} bytes, and the limit is ${resultBytes}`
+    return failure(request.name, new ShardError('SHARD_LIMIT_EXCEEDED', message), this.#host)
+  }
+
+  #run(request: CommandRequest, overlay: Overlay, maxBytes: number): Uint8Array | Promise<Uint8Array> {
+    if (request.attempt !== 'settle')
+      return runProcedure(this.#definition.commands, request, { overlay, maxBytes, isOpen: true }, this.#host)
+    const message = `${request.name} has lost two leaders, which it may have stopped, so it is not run again, and nothing was written`
+    return errorOutcome('SHARD_LEADERS_LOST', message)
+  }
+
+  #refusalOf(
+    { name }: CommandRequest,
+    own: Overlay,
+    outcomeBytes: number,
+    maxBytes: number,
+    fullDisk: string | undefined,
+  ): Uint8Array | undefined {
+    if (own.bytes + outcomeBytes > maxBytes) return failure(name, tooLarge(maxBytes), this.#host)
+    if (fullDisk === undefined || [...own.effects.values()].every((value) => value === undefined))
+      return undefined
+    return errorOutcome('SHARD_DISK_FULL', `${name} has written nothing, because ${fullDisk}`)
+  }
+
+  /** One wrong clock must not raise the floor. The first write also stores which shard this is. */
+  #raiseFloor({ head }: TableReplica, group: Overlay, request: CommandRequest, deadlineMs: number): void {
+    const nowMs = Math.min(this.#host.clock.wallTime(), deadlineMs)
+    const floorMs = Math.max(0, Math.floor((nowMs - graceMs) / periodMs) * periodMs)
+    if (head === undefined || floorMs > head.floorMs)
+      group.set(headRow, encodeHead({ shard: request.partitionId, shards: request.shards, floorMs }))
+  }
+
+  /** The handler has compared the request's count with the definition's. */
+  #mismatch({ head }: TableReplica, request: QueryRequest): ShardError | undefined {
+    const { topicId, topicName, partitionId, shards } = request
+    const { store, report } = this.#host
+    let error: ShardError
+    if (head === undefined) {
+      const partitions = store.image.partitions.rows.count(topicId)
+      if (partitions >= shards) return undefined
+      const message = `the definition has ${shards} shards, but the topic ${topicName} has only ${partitions} partitions`
+      error = new ShardError('SHARD_DEFINITION_MISMATCH', message)
+    } else {
+      if (head.shard === partitionId && head.shards === shards) return undefined
+      const message = `${topicName}-${partitionId} was written as shard ${head.shard} of ${head.shards}, but the definition has ${shards} shards`
+      error = new ShardError('SHARD_STORAGE_MISMATCH', message)
+    }
+    report(error)
+    return error
+  }
+}

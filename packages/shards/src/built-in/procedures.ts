@@ -1,0 +1,103 @@
+import { within } from '@quorate/base/internal'
+import { errorMessage } from '@quorate/broker/internal'
+import { Refusal } from '@quorate/store'
+import { packValue, unpackValue, withRefusals } from '@quorate/store/internal'
+import { ShardError, type ShardErrorCode } from '../errors.ts'
+import type { QueryRequest } from '../protocol/command-apis.ts'
+import type { Host } from '../server/extension.ts'
+import type { ShardAt, ShardProcedure } from './definition.ts'
+import { type Outcome, outcomes } from './format.ts'
+import { TableView, type Transaction } from './transaction.ts'
+import { parsed } from './values.ts'
+
+type Procedure = ShardProcedure<'command' | 'query'>
+type Ports = Pick<Host, 'clock' | 'metrics' | 'report'>
+
+/** An asynchronous command or query fails after this long, because it holds its shard. */
+const maxRunMs = 1_000
+const maxMessageLength = 1_000
+const late = Symbol('late')
+/** Those of `tx`. Any other error of the application, such as one of another shard's client, says nothing about this call. */
+const keptCodes: ReadonlySet<string> = new Set<ShardErrorCode>([
+  'SHARD_LIMIT_EXCEEDED',
+  'SHARD_VALUE_INVALID',
+])
+
+/**
+ * Runs the application's code, and ends `transaction`. It does not throw.
+ *
+ * @returns the packed outcome, as a promise only if that code is asynchronous. Unless it is a result, the overlay is empty
+ */
+export function runProcedure(
+  all: Readonly<Record<string, Procedure>>,
+  request: QueryRequest,
+  transaction: Transaction,
+  ports: Ports,
+): Uint8Array | Promise<Uint8Array> {
+  const { name } = request
+  if (!Object.hasOwn(all, name))
+    return errorOutcome('SHARD_INPUT_INVALID', `the leader's definition has no ${name}`)
+  const procedure = all[name]!
+  let input: unknown
+  try {
+    input = parsed(procedure.input, unpackValue(request.input))
+  } catch (error) {
+    return errorOutcome('SHARD_INPUT_INVALID', `the input of ${name} is invalid: ${errorMessage(error)}`)
+  }
+  const fail = (error: unknown): Uint8Array => {
+    transaction.isOpen = false
+    transaction.overlay.clear()
+    return failure(name, error, ports)
+  }
+  try {
+    const tx: Record<string, TableView> = {}
+    for (const as in procedure.uses) tx[as] = new TableView(procedure.uses[as]!, transaction)
+    const { answer, refusals } = withRefusals(() => procedure.run(tx as never, input as never, atOf(request)))
+    const end = (result: unknown): Uint8Array => {
+      if (result === late) throw new Error(`it has not ended within ${maxRunMs} ms`)
+      const lost = refusals.find((refusal) => refusal !== result)
+      if (lost !== undefined)
+        throw new Error(`refuse('${lost.code}') was called, and its refusal not returned`)
+      transaction.isOpen = false
+      if (!(result instanceof Refusal)) return packValue([outcomes.result, result] satisfies Outcome)
+      transaction.overlay.clear()
+      return packValue([outcomes.refusal, result.code as string, result.details] satisfies Outcome)
+    }
+    return isThenable(answer)
+      ? within(ports.clock, maxRunMs, answer, late).then(end).catch(fail)
+      : end(answer)
+  } catch (error) {
+    return fail(error)
+  }
+}
+
+/** Reports the error of a run, with its stack. */
+export function failure(name: string, cause: unknown, { metrics, report }: Ports): Uint8Array {
+  const code = cause instanceof ShardError && keptCodes.has(cause.code) ? cause.code : 'SHARD_COMMAND_FAILED'
+  const message = `${name} has failed, and nothing was written: ${errorMessage(cause)}`
+  metrics.add('shard_command_errors', 1)
+  report(new ShardError(code, message.slice(0, maxMessageLength), { cause }))
+  return errorOutcome(code, message)
+}
+
+export function errorOutcome(code: ShardErrorCode, message: string): Uint8Array {
+  return packValue([
+    outcomes.error,
+    code,
+    message.slice(0, maxMessageLength).toWellFormed(),
+  ] satisfies Outcome)
+}
+
+function atOf({ key, partitionId: shard }: QueryRequest): ShardAt {
+  if (key !== null) return { key, shard }
+  return {
+    get key(): never {
+      throw new Error("it reads its key, but the client has named a shard's number")
+    },
+    shard,
+  }
+}
+
+function isThenable(given: unknown): given is Promise<unknown> {
+  return typeof (given as Partial<PromiseLike<unknown>>)?.then === 'function'
+}

@@ -1,0 +1,151 @@
+import { checkedOptions, fields, integer, matching, withDefault } from '@quorate/base'
+import type { Controller } from '@quorate/controller'
+import { handle, type HandledApi } from '@quorate/transport'
+import { z } from 'zod'
+import { ShardError } from '../errors.ts'
+import type { Commands } from '../leader/commands.ts'
+import { outcomeUnknown, unavailable } from '../leader/leader-ports.ts'
+import type { Response } from '../leader/request-queue.ts'
+import type { Shard } from '../leader/shard.ts'
+import { executeApi, queryApi, type QueryRequest, roomApi } from '../protocol/command-apis.ts'
+import { clientHandler, type ClientPorts, ledShard, RpcCaller } from '../server/client-handlers.ts'
+import type { Extension, Host } from '../server/extension.ts'
+import type { ServeShardsOptions } from '../server/options.ts'
+import { CheckedRows } from './checked-rows.ts'
+import { Cleaner } from './cleaner.ts'
+import { type Database, openDatabase } from './database.ts'
+import { type ShardDefinition, shardOf } from './definition.ts'
+import { Executor } from './executor.ts'
+import { revision } from './format.ts'
+import { LowReplicas } from './low-replicas.ts'
+import { OwnRoom } from './own-room.ts'
+import { TableStorage } from './table-storage.ts'
+
+/** Options of `serveShards` with a definition: those of {@link ServeShardsOptions}, without the six for a storage of your own. */
+export interface ServeDefinitionOptions<D extends Controller = Controller> extends Omit<
+  ServeShardsOptions<never, never, D>,
+  'change' | 'failed' | 'maxRevision' | 'path' | 'query' | 'revision' | 'storage'
+> {
+  /** The directory for this server's data, label and lock. It is created if it is missing. */
+  readonly path: string
+  /**
+   * The disk's reserve. Below it, this server's replicas leave their ISRs, or commands that put fail with SHARD_DISK_FULL. LevelDB's
+   * compactions need about 100 MiB of it. 0 disables the check. @default 256 MiB
+   */
+  readonly minFreeBytes?: number
+}
+
+const absent = matching<undefined>('absent with a definition', (given) => given === undefined)
+const optionsCheck = fields({
+  minFreeBytes: withDefault(integer(0), 256 * 1_048_576),
+  change: absent,
+  failed: absent,
+  maxRevision: absent,
+  query: absent,
+  revision: absent,
+  storage: absent,
+})
+const refused = z.never({ error: 'the server has a definition; pass it to connectShards too' })
+
+/** The arguments of `serveOn` for a definition. @throws TypeError */
+export function withDefinition<D extends Controller>(
+  definition: ShardDefinition,
+  given: ServeDefinitionOptions<D>,
+  databaseAt: (path: string, host: Host) => Promise<Database> = openDatabase,
+): { readonly options: ServeShardsOptions<unknown, unknown, D>; readonly extension: Extension } {
+  const { minFreeBytes } = checkedOptions('serveShards', optionsCheck, given)
+  const { minFreeBytes: _minFreeBytes, ...others } = given
+  const storage = new TableStorage()
+  const open: Extension['open'] = async (host) => {
+    const database = await databaseAt(others.path, host)
+    const rows = new CheckedRows(database, host.fail)
+    const cleaner = new Cleaner(rows, host.fail)
+    const freeBytes = (): Promise<number> => database.freeBytes()
+    const room = new OwnRoom(host, { freeBytes, minFreeBytes, onLow: () => cleaner.reclaim() })
+    const close = async (): Promise<void> => {
+      room.close()
+      await cleaner.close()
+      await rows.close()
+    }
+    try {
+      const shards = definition.topic.numPartitions
+      await storage.start({ rows, cleaner, shards, checkRoomForCopy: () => room.checkForCopy() })
+      await room.watch()
+    } catch (error) {
+      await close()
+      throw error
+    }
+    const parts = { definition, storage, rows, room, executor: new Executor(definition, host) }
+    return { commands: commandsOf(parts, host), handlers: (ports) => handlersOf(parts, ports), close }
+  }
+  return { options: { ...others, change: refused, query: refused, storage }, extension: { revision, open } }
+}
+
+interface Parts {
+  readonly definition: ShardDefinition
+  readonly storage: TableStorage
+  readonly rows: CheckedRows
+  readonly room: OwnRoom
+  readonly executor: Executor
+}
+
+function commandsOf({ storage, rows, room, executor }: Parts, host: Host): Commands {
+  const lowReplicas = new LowReplicas(host, () => room.isLow())
+  return {
+    async prepare(partition, requests) {
+      const checking = lowReplicas.check(partition)
+      const prepared = await executor.prepare(
+        storage.replicaOf(partition),
+        requests,
+        checking && (await checking),
+      )
+      // A command may have caught the error of a read.
+      rows.throwIfFailed()
+      return prepared
+    },
+    checkWritten: (partition, brokerId) => lowReplicas.checkWritten(partition, brokerId),
+    checkCopy: (partition, brokerId) => lowReplicas.checkCopy(partition, brokerId),
+    fail: host.fail,
+  }
+}
+
+function handlersOf({ definition, storage, room, executor }: Parts, ports: ClientPorts): HandledApi[] {
+  const routed = (request: QueryRequest): Shard => {
+    const shard = ledShard(request, ports)
+    checkRequest(request, definition, ports)
+    return shard
+  }
+  return [
+    clientHandler(ports, executeApi, outcomeUnknown, (request, context) =>
+      routed(request).write(request.input, new RpcCaller(context, request.input.length), request),
+    ),
+    clientHandler(ports, queryApi, unavailable, (request, context) => {
+      const shard = routed(request)
+      const read = async (): Promise<Response> => {
+        const outcome = await shard.replica.stored
+          .call('query', () => executor.query(storage.replicaOf(request), request))
+          // The next leader serves it.
+          .catch((error: unknown) => unavailable(error))
+        if (outcome instanceof ShardError) throw outcome
+        return { bytes: outcome }
+      }
+      return shard.confirmed(read, request.input.length, new RpcCaller(context, request.input.length))
+    }),
+    handle(roomApi, async () => ({ isLow: await room.isLow() })),
+  ]
+}
+
+/** @throws SHARD_DEFINITION_MISMATCH, SHARD_INPUT_INVALID, SHARD_INPUT_TOO_LARGE */
+function checkRequest(request: QueryRequest, { topic }: ShardDefinition, { limits }: ClientPorts): void {
+  const { topicName, partitionId, shards, key, input } = request
+  if (topicName !== topic.name || shards !== topic.numPartitions) {
+    const message = `the client's definition is ${topicName} with ${shards} shards, but the leader's is ${topic.name} with ${topic.numPartitions}`
+    throw new ShardError('SHARD_DEFINITION_MISMATCH', message)
+  }
+  if (key === null ? partitionId >= shards : shardOf(key, shards) !== partitionId)
+    throw new ShardError('SHARD_INPUT_INVALID', `the request does not belong to shard ${partitionId}`)
+  if (input.length > limits.inputBytes) {
+    const message = `the input has ${input.length} bytes, and the limit is ${limits.inputBytes}`
+    throw new ShardError('SHARD_INPUT_TOO_LARGE', message)
+  }
+}

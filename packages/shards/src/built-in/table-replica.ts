@@ -1,0 +1,155 @@
+import { Declined } from '../errors.ts'
+import { decodeVersion } from '../format/version.ts'
+import type { ShardInstallation, ShardReplica, ShardSnapshot } from '../storage.ts'
+import type { CheckedRows } from './checked-rows.ts'
+import type { Cleaner } from './cleaner.ts'
+import {
+  below,
+  type Bounds,
+  decodeEffects,
+  decodeHead,
+  type Effect,
+  encodeEffects,
+  headRow,
+  receiptPrefix,
+  revision,
+  type Row,
+  type ShardHead,
+} from './format.ts'
+import type { Source } from './overlay.ts'
+
+/** What all replicas of a storage share. */
+export interface TablePorts {
+  readonly rows: CheckedRows
+  readonly cleaner: Cleaner
+  /** The definition's number of shards. */
+  readonly shards: number
+  readonly newGeneration: () => string
+  /** @throws SHARD_DISK_FULL */
+  readonly checkRoomForCopy: () => Promise<void>
+}
+
+const none = new Uint8Array()
+
+/** The rows of one replica. They have a _generation_ as their prefix, so a snapshot can fill another, and one write switches to it. */
+export class TableReplica implements ShardReplica, Source {
+  /** Undefined until the shard's first write. */
+  head: ShardHead | undefined
+  readonly #key: string
+  readonly #shard: number
+  readonly #ports: TablePorts
+  #generation: string
+  #prefix = ''
+  /** The receipts below it are deleted, and an iterator would be slow among their tombstones. */
+  #sweptMs = 0
+
+  constructor(key: string, shard: number, generation: string, ports: TablePorts) {
+    this.#key = key
+    this.#shard = shard
+    this.#generation = generation
+    this.#ports = ports
+    this.#load()
+  }
+
+  get(row: string): Uint8Array | undefined {
+    return this.#ports.rows.get(this.#prefix + row)
+  }
+
+  async *pages({ gte, lt }: Bounds, reverse: boolean, limit: number): AsyncGenerator<Row[]> {
+    const prefix = this.#prefix
+    for await (const page of this.#ports.rows.pages({ gte: prefix + gte, lt: prefix + lt }, reverse, limit))
+      yield page.map(([key, value]) => [key.slice(prefix.length), value])
+  }
+
+  version(): Uint8Array | undefined {
+    return this.#ports.rows.get(`version/${this.#key}`)
+  }
+
+  async apply(changes: readonly unknown[], version: Uint8Array, given: number): Promise<void> {
+    const effects = changes.flatMap((change) => this.#decoded(change, given, 'group'))
+    await this.#ports.rows.write([[`version/${this.#key}`, version]], this.#prefix, effects)
+    for (const [row, value] of effects) {
+      if (value === undefined) this.#ports.cleaner.hasDeletions(this.#generation)
+      else if (row === headRow) this.#setHead(decodeHead(value))
+    }
+  }
+
+  query(): never {
+    throw new Error('a server with a definition has no plain queries')
+  }
+
+  snapshot(): ShardSnapshot {
+    return { version: this.version(), chunks: this.#chunks() }
+  }
+
+  async install(version: Uint8Array, given: number): Promise<ShardInstallation> {
+    const { rows, cleaner, newGeneration, checkRoomForCopy } = this.#ports
+    if (given !== revision) throw this.#foreign('snapshot')
+    await checkRoomForCopy()
+    const isImport = decodeVersion(version).previous === null
+    const staged = newGeneration()
+    await rows.write([[`unused/${staged}`, none]])
+    return {
+      write: async (chunk) => {
+        const effects = this.#decoded(chunk, given, 'snapshot')
+        const head = effects.find(([row]) => row === headRow)?.[1]
+        if (isImport && head !== undefined) this.#checkImport(decodeHead(head))
+        await checkRoomForCopy()
+        await rows.write([], `${staged}/`, effects)
+      },
+      commit: async () => {
+        const replaced = this.#generation
+        await rows.write([
+          [`replica/${this.#key}`, Buffer.from(staged)],
+          [`version/${this.#key}`, version],
+          [`unused/${staged}`, undefined],
+          [`unused/${replaced}`, none],
+        ])
+        this.#generation = staged
+        cleaner.discard(replaced)
+        this.#load()
+      },
+      abort: () => this.#generation === staged || cleaner.discard(staged),
+    }
+  }
+
+  #load(): void {
+    this.#prefix = below(this.#generation).gte
+    this.#sweptMs = 0
+    this.head = undefined
+    const head = this.get(headRow)
+    if (head !== undefined) this.#setHead(decodeHead(head))
+  }
+
+  #setHead(head: ShardHead): void {
+    this.head = head
+    const prefix = this.#prefix
+    this.#ports.cleaner.sweep(this.#generation, () => {
+      const gte = prefix + receiptPrefix(this.#sweptMs)
+      if (prefix === this.#prefix) this.#sweptMs = head.floorMs
+      return { gte, lt: prefix + receiptPrefix(head.floorMs) }
+    })
+  }
+
+  async *#chunks(): AsyncGenerator<Uint8Array> {
+    // The name of a table, or `#`, begins each row.
+    for await (const page of this.pages({ gte: '', lt: '\u007F' }, false, Infinity)) yield encodeEffects(page)
+  }
+
+  #decoded(bytes: unknown, given: number, what: 'group' | 'snapshot'): Effect[] {
+    const effects = given === revision ? decodeEffects(bytes) : undefined
+    if (effects === undefined) throw this.#foreign(what)
+    return effects
+  }
+
+  #checkImport({ shard, shards }: ShardHead): void {
+    if (shard === this.#shard && shards === this.#ports.shards) return
+    const message = `the export is of shard ${shard} of ${shards}, and this is shard ${this.#shard} of ${this.#ports.shards}`
+    throw new Declined('SHARD_STORAGE_MISMATCH', message)
+  }
+
+  #foreign(what: 'group' | 'snapshot'): Declined {
+    const message = `${this.#key} is on a server with a definition, and the ${what} is from another storage`
+    return new Declined('SHARD_STORAGE_MISMATCH', message)
+  }
+}

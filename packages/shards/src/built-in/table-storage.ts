@@ -1,0 +1,82 @@
+import type { PartitionName } from '@quorate/broker/internal'
+import { ShardError } from '../errors.ts'
+import { keyOf } from '../format/keys.ts'
+import type { ShardStorage } from '../storage.ts'
+import { below } from './format.ts'
+import { type TablePorts, TableReplica } from './table-replica.ts'
+
+const format = 'Quorate shard tables 1'
+
+/**
+ * The replicas of one server, in one database.
+ *
+ *     format      replica/KEY -> generation      version/KEY -> version      unused/GENERATION      GENERATION/ROW -> value
+ */
+export class TableStorage implements ShardStorage {
+  readonly #replicas = new Map<string, TableReplica>()
+  #ports!: TablePorts
+  #lastGeneration = 0
+
+  /** The server starts it once it has locked the disk. @throws SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED */
+  async start(ports: Omit<TablePorts, 'newGeneration'>): Promise<void> {
+    // A generation begins with a digit, and so with no other key's prefix.
+    const newGeneration = (): string => String(++this.#lastGeneration)
+    this.#ports = { ...ports, newGeneration }
+    await this.#checkFormat()
+    const used = [...(await this.#textsBelow('replica')).values()]
+    const unused = [...(await this.#textsBelow('unused')).keys()]
+    for (const name of [...used, ...unused])
+      this.#lastGeneration = Math.max(this.#lastGeneration, Number(name))
+    for (const generation of used) ports.cleaner.hasDeletions(generation)
+    for (const generation of unused) ports.cleaner.discard(generation)
+  }
+
+  /** The server has opened it. */
+  replicaOf(partition: PartitionName): TableReplica {
+    return this.#replicas.get(keyOf(partition))!
+  }
+
+  async list(): Promise<string[]> {
+    return [...(await this.#textsBelow('replica')).keys()]
+  }
+
+  async open(key: string, { partitionId }: PartitionName): Promise<TableReplica> {
+    const stored = this.#text(`replica/${key}`)
+    const generation = stored ?? this.#ports.newGeneration()
+    if (stored === undefined) await this.#ports.rows.write([[`replica/${key}`, Buffer.from(generation)]])
+    const replica = new TableReplica(key, partitionId, generation, this.#ports)
+    this.#replicas.set(key, replica)
+    return replica
+  }
+
+  async remove(key: string): Promise<void> {
+    this.#replicas.delete(key)
+    const generation = this.#text(`replica/${key}`)
+    if (generation === undefined) return
+    await this.#ports.rows.write([
+      [`replica/${key}`, undefined],
+      [`version/${key}`, undefined],
+      [`unused/${generation}`, new Uint8Array()],
+    ])
+    this.#ports.cleaner.discard(generation)
+  }
+
+  async #checkFormat(): Promise<void> {
+    const stored = this.#text('format')
+    if (stored === undefined) await this.#ports.rows.write([['format', Buffer.from(format)]])
+    else if (stored !== format)
+      throw new ShardError('SHARD_STORAGE_MISMATCH', `the tables are from a later release: ${stored}`)
+  }
+
+  #text(key: string): string | undefined {
+    const bytes = this.#ports.rows.get(key)
+    return bytes && Buffer.from(bytes).toString()
+  }
+
+  async #textsBelow(prefix: string): Promise<Map<string, string>> {
+    const texts = new Map<string, string>()
+    for await (const page of this.#ports.rows.pages(below(prefix)))
+      for (const [key, value] of page) texts.set(key.slice(prefix.length + 1), Buffer.from(value).toString())
+    return texts
+  }
+}

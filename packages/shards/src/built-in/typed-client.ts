@@ -1,0 +1,158 @@
+import { randomId } from '@quorate/base'
+import { Refusal } from '@quorate/store'
+import type { ShardCallOptions } from '../client/calls.ts'
+import { type ConnectShardsOptions, openClient, packInput, unpackResult } from '../client/connect-shards.ts'
+import type { ShardName } from '../client/routes.ts'
+import { ShardError } from '../errors.ts'
+import { executeApi, queryApi } from '../protocol/command-apis.ts'
+import { type ShardDefinition, shardOf, type ShardProcedure } from './definition.ts'
+import { type Outcome, outcomes } from './format.ts'
+import { checkKey } from './transaction.ts'
+
+type Arguments<Input> = {} extends Input
+  ? [input?: Input, options?: ShardCallOptions]
+  : [input: Input, options?: ShardCallOptions]
+
+type Callers<All, Target, Thrown> = {
+  readonly [Name in keyof All]: All[Name] extends ShardProcedure<
+    'command' | 'query',
+    infer Input,
+    infer Result
+  >
+    ? (key: Target, ...rest: Arguments<Input>) => Promise<Exclude<Awaited<Result>, Thrown>>
+    : never
+}
+
+/**
+ * Calls the commands and queries of a definition. The first argument is the key that chooses the shard. Concurrent calls have no order.
+ *
+ * Inputs and results may hold JSON's values, `undefined`, `bigint`, `Uint8Array`, `Date`, `Map` and `Set`, and results are frozen. Only
+ * after SHARD_OUTCOME_UNKNOWN or the signal's reason may a call that has thrown take effect. An invalid key is a TypeError.
+ */
+export interface TypedShardClient<
+  Definition extends ShardDefinition = ShardDefinition,
+> extends AsyncDisposable {
+  /**
+   * Runs a command, which takes effect once, and resolves when every replica of the ISR has its writes. It repeats the request through
+   * elections and crashes, for `timeoutMs`. The transport must deliver each request at most once.
+   *
+   * @throws the command's `Refusal`; SHARD_COMMAND_FAILED, SHARD_INPUT_INVALID, SHARD_INPUT_TOO_LARGE, SHARD_VALUE_INVALID,
+   *   SHARD_LIMIT_EXCEEDED, SHARD_DISK_FULL, SHARD_LEADERS_LOST, SHARD_DEFINITION_MISMATCH, SHARD_STORAGE_MISMATCH, SHARD_NOT_FOUND,
+   *   SHARD_NOT_AUTHORIZED, SHARD_UNAVAILABLE, SHARD_CLOSED, SHARD_OUTCOME_UNKNOWN
+   */
+  readonly execute: Callers<Definition['commands'], string, Refusal>
+  /** Like `execute`, but it resolves with a refusal. */
+  readonly attempt: Callers<Definition['commands'], string, never>
+  /** Runs a linearizable query, on a key's shard or on the one with the number `shard`. It throws as `execute` does, but has no unknown outcome. */
+  readonly read: Callers<Definition['queries'], string | { readonly shard: number }, Refusal>
+  /** Like `ShardClient.export`, for the shard with this number. */
+  export(shard: number, options?: ShardCallOptions): AsyncIterable<Uint8Array>
+  /** Like `ShardClient.import`. @throws also SHARD_STORAGE_MISMATCH for the export of another number, count or storage; SHARD_DISK_FULL */
+  import(
+    shard: number,
+    source: Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+    options?: ShardCallOptions,
+  ): Promise<void>
+  /** Closes the connections. Pending calls reject with SHARD_CLOSED or SHARD_OUTCOME_UNKNOWN. Idempotent. */
+  close(): Promise<void>
+}
+
+type Call = (name: string, target: unknown, input: unknown, options?: ShardCallOptions) => Promise<unknown>
+
+/** A floor that has refused this many new deadlines moves faster than any clock. */
+const maxDeadlines = 3
+
+/** @throws TypeError for invalid options */
+export function connectDefinition(
+  definition: ShardDefinition,
+  options: ConnectShardsOptions,
+): TypedShardClient {
+  const { client, calls, clock, random, timeoutMs, inputBytes } = openClient(options)
+  const { name: topicName, numPartitions: shards } = definition.topic
+  const clientId = randomId(random)
+  /** Consecutive calls of a shard share a row of receipts. `behindMs` is how far this clock is behind that shard's. */
+  const sessions = new Map<number, { sequence: number; behindMs: number }>()
+
+  const numbered = (shard: unknown): ShardName => {
+    if (typeof shard === 'number' && Number.isInteger(shard) && shard >= 0 && shard < shards)
+      return { topicName, partitionId: shard }
+    throw new TypeError(`a shard of ${topicName} must be a number from 0 to ${shards - 1}`)
+  }
+
+  const attempt: Call = async (name, key, given = {}, { signal } = {}) => {
+    checkKey(key, `the key of ${name}`)
+    const input = packInput(given, inputBytes)
+    const partitionId = shardOf(key, shards)
+    let session = sessions.get(partitionId)
+    if (session === undefined) sessions.set(partitionId, (session = { sequence: 0, behindMs: 0 }))
+    for (let count = 0; count < maxDeadlines; count++) {
+      const sequence = session.sequence++
+      const deadlineMs = Math.max(0, Math.ceil(clock.wallTime() + session.behindMs + timeoutMs))
+      const { response, isRepeat } = await calls.sendUntilKnown(
+        { topicName, partitionId },
+        executeApi,
+        (kind) => ({ shards, name, key, input, clientId, sequence, deadlineMs, attempt: kind }),
+        { isRepeatable: false, signal },
+      )
+      const outcome = unpackResult(response) as Outcome
+      if (outcome[0] !== outcomes.expired) return valueOf(outcome)
+      session.behindMs = Math.max(0, outcome[1] - clock.wallTime())
+      if (isRepeat) {
+        const message = `${name} may or may not have taken effect, because its receipt has expired; check the clocks`
+        throw new ShardError('SHARD_OUTCOME_UNKNOWN', message)
+      }
+    }
+    throw new ShardError(
+      'SHARD_UNAVAILABLE',
+      `the shard has refused each deadline of ${name}; check the clocks`,
+    )
+  }
+
+  const query: Call = async (name, target, given = {}, { signal } = {}) => {
+    const isNumbered = typeof target === 'object' && target !== null
+    if (!isNumbered) checkKey(target, `the key of ${name}`)
+    const key = isNumbered ? null : (target as string)
+    const shard = numbered(
+      key === null ? (target as { readonly shard?: unknown }).shard : shardOf(key, shards),
+    )
+    const body = { shards, name, key, input: packInput(given, inputBytes) }
+    const { response } = await calls.sendUntilKnown(shard, queryApi, () => body, {
+      isRepeatable: true,
+      signal,
+    })
+    return valueOf(unpackResult(response) as Outcome)
+  }
+
+  return {
+    execute: callersOf(definition.commands, throwingRefusals(attempt)),
+    attempt: callersOf(definition.commands, attempt),
+    read: callersOf(definition.queries, throwingRefusals(query)),
+    export: (shard, how) => client.export(numbered(shard), how),
+    import: async (shard, source, how) => client.import(numbered(shard), source, how),
+    close: () => client.close(),
+    [Symbol.asyncDispose]: () => client.close(),
+  }
+}
+
+function valueOf(outcome: Outcome): unknown {
+  if (outcome[0] === outcomes.result) return outcome[1]
+  if (outcome[0] === outcomes.refusal) return new Refusal(outcome[1], outcome[2])
+  if (outcome[0] === outcomes.error) throw new ShardError(outcome[1], outcome[2])
+  throw new ShardError('SHARD_RESULT_INVALID', 'the leader has sent an outcome of an unknown kind')
+}
+
+function throwingRefusals(call: Call): Call {
+  return async (name, target, input, options) => {
+    const result = await call(name, target, input, options)
+    if (result instanceof Refusal) throw result
+    return result
+  }
+}
+
+function callersOf(all: object, call: Call): never {
+  const entries = Object.keys(all).map((name) => [
+    name,
+    (target: unknown, input: unknown, options?: ShardCallOptions) => call(name, target, input, options),
+  ])
+  return Object.freeze(Object.fromEntries(entries)) as never
+}

@@ -1,0 +1,22 @@
+import type { PartitionName } from '@quorate/broker/internal'
+import type { CommandRequest } from '../protocol/command-apis.ts'
+
+/** What a group of commands has decided. Nothing is stored yet. */
+export interface Prepared {
+  /** Their effects as one packed change, unless they have none. */
+  readonly change: Uint8Array | undefined
+  /** For the first commands. The others wait for the next group. */
+  readonly responses: readonly (Uint8Array | Error)[]
+}
+
+/** The part of a leader that only a server with a definition has. See decision 97. */
+export interface Commands {
+  /** Runs at least one command on the stored rows. The caller holds the replica's lock. */
+  prepare(partition: PartitionName, requests: readonly CommandRequest[]): Promise<Prepared>
+  /** A follower has stored effects. @throws SHARD_DISK_FULL if it must leave the ISR now */
+  checkWritten(partition: PartitionName, brokerId: number): void
+  /** @throws SHARD_DISK_FULL if the follower must get no copy now */
+  checkCopy(partition: PartitionName, brokerId: number): Promise<void>
+  /** Fails the whole storage at once. */
+  fail(cause: unknown): void
+}

@@ -1,0 +1,55 @@
+/** The requests that only a server with a definition serves. Inputs and outcomes are packed values. */
+import { defineApi, type RequestOf } from '@quorate/transport'
+import { z } from 'zod'
+import { Bytes, shardAddress } from './client-apis.ts'
+
+export const maxKeyBytes = 1_024
+export const maxNameLength = 100
+
+const call = {
+  ...shardAddress,
+  /** The number of shards by which the client has routed. */
+  shards: z.int().min(1),
+  name: z.string().max(maxNameLength),
+  input: Bytes,
+}
+const key = z.string().max(maxKeyBytes)
+
+/** `settle` ends a call without running its command. */
+const Attempt = z.enum(['first', 'repeat', 'settle'])
+export type Attempt = z.infer<typeof Attempt>
+
+/** All attempts of a call have the same `clientId`, `sequence` and `deadlineMs`. */
+export const executeApi = defineApi({
+  key: 1_106,
+  name: 'ExecuteShard',
+  versions: [
+    {
+      request: z.object({
+        ...call,
+        key,
+        clientId: z.string().regex(/^[\w-]{22}$/),
+        sequence: z.int().min(0),
+        deadlineMs: z.int().min(0),
+        attempt: Attempt,
+      }),
+      response: Bytes,
+    },
+  ],
+})
+export type CommandRequest = RequestOf<typeof executeApi>
+
+/** The key is null if the query names a shard's number. */
+export const queryApi = defineApi({
+  key: 1_107,
+  name: 'QueryShard',
+  versions: [{ request: z.object({ ...call, key: key.nullable() }), response: Bytes }],
+})
+export type QueryRequest = RequestOf<typeof queryApi>
+
+/** A leader asks a peer whether its disk is below the reserve. */
+export const roomApi = defineApi({
+  key: 1_115,
+  name: 'DescribeRoom',
+  versions: [{ request: z.null(), response: z.object({ isLow: z.boolean() }) }],
+})
