@@ -82,7 +82,7 @@ export class LowReplicas {
     if (partition === undefined || low.length === 0) return undefined
     const next = this.#nextToLeave(partition)
     if (next !== undefined && next !== this.#host.id) return undefined
-    if (next !== undefined && this.#leaver(name) === undefined && (await this.#resign(partition)))
+    if (next !== undefined && this.#leaver(name) !== next && (await this.#resign(partition)))
       throw new Declined(
         'SHARD_UNAVAILABLE',
         `server ${next} has resigned, because its disk is below minFreeBytes`,
@@ -135,6 +135,7 @@ export class LowReplicas {
     const nowMs = this.#host.clock.now()
     // The oldest come first.
     for (const [key, { untilMs }] of this.#leaving) if (untilMs > nowMs || !this.#leaving.delete(key)) break
+    this.#leaving.delete(keyOf(name))
     this.#leaving.set(keyOf(name), { brokerId, untilMs: nowMs + leaveMs })
   }
 

@@ -28,7 +28,7 @@ export const executeApi = defineApi({
       request: z.object({
         ...call,
         key,
-        clientId: z.string().regex(/^[\w-]{22}$/),
+        clientId: z.string().regex(/^[0-9a-f]{32}$/),
         sequence: z.int().min(0),
         deadlineMs: z.int().min(0),
         attempt: Attempt,

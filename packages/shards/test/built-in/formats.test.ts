@@ -1,0 +1,129 @@
+// Virtual time.
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { systemClock, systemRandom } from '@quorate/base'
+import { packValue, unpackValue } from '@quorate/store/internal'
+import { type Api, handle, rpcClient, serveRpc, type Transport } from '@quorate/transport'
+import { memoryNetwork } from '@quorate/transport-memory'
+import t from 'tap'
+import { CheckedRows } from '../../src/built-in/checked-rows.ts'
+import { Cleaner } from '../../src/built-in/cleaner.ts'
+import { Executor } from '../../src/built-in/executor.ts'
+import { encodeEffects, revision } from '../../src/built-in/format.ts'
+import { TableStorage } from '../../src/built-in/table-storage.ts'
+import { keyOf } from '../../src/format/keys.ts'
+import { limitsOf } from '../../src/limits.ts'
+import { type CommandRequest, executeApi, queryApi, roomApi } from '../../src/protocol/command-apis.ts'
+import type { Host } from '../../src/server/extension.ts'
+import { MemoryDatabase } from '../support/memory-database.ts'
+import { counters } from './service.ts'
+
+const hex = (bytes: Uint8Array | readonly Uint8Array[]) => Buffer.concat([bytes].flat()).toString('hex')
+const fileOf = (name: string) => `${import.meta.dirname}/../fixtures/1/${name}`
+function fixture(name: string, lines: readonly string[]) {
+  if (process.env['REWRITE'] === '1' && !existsSync(fileOf(name)))
+    writeFileSync(fileOf(name), `${lines.join('\n')}\n`)
+  return readFileSync(fileOf(name), 'utf8').trimEnd().split('\n')
+}
+
+const nowMs = 1_800_000_000_000
+const shard = { topicName: 'marks', topicId: 'AbCdEfGhIjKlMnOpQrSt-_', partitionId: 0 }
+const call = (sequence: number, name: string, input: object): CommandRequest => ({
+  ...shard,
+  shards: 1,
+  name,
+  input: packValue(input),
+  key: 'é',
+  clientId: '0123456789abcdef'.repeat(2),
+  sequence,
+  deadlineMs: nowMs + 30_000,
+  attempt: 'repeat',
+})
+const calls = [
+  call(31, 'add', { by: 5 }),
+  call(32, 'add', { by: -9 }),
+  call(33, 'put', { text: 'a' }),
+  call(34, 'remove', {}),
+  { ...call(35, 'add', {}), attempt: 'settle' as const },
+]
+
+async function open(stored: Map<string, Uint8Array>) {
+  const rows = new CheckedRows(new MemoryDatabase(stored), t.threw)
+  const storage = new TableStorage()
+  await storage.start({
+    rows,
+    cleaner: new Cleaner(rows, t.threw),
+    shards: 1,
+    checkRoomForCopy: async () => {},
+  })
+  const host = {
+    clock: { ...systemClock, wallTime: () => nowMs },
+    limits: limitsOf({}),
+    store: { image: { partitions: { rows: { count: () => 1 } } } },
+  }
+  return {
+    replica: await storage.open(keyOf(shard), shard),
+    executor: new Executor(counters, host as unknown as Host),
+  }
+}
+
+t.test('the effects, outcomes and rows of format 1 are written and read', async (t) => {
+  const stored = new Map<string, Uint8Array>()
+  const { replica, executor } = await open(stored)
+  const { change, responses } = await executor.prepare(replica, calls, undefined)
+  const group = [change!, ...(responses as Uint8Array[])].map(hex)
+  t.strictSame(group, fixture('effects.txt', group))
+  await replica.apply([unpackValue(change!)], Uint8Array.of(7), revision)
+  const lines = [...stored].map(([key, value]) => `${key} ${hex(value)}`).toSorted()
+  const recorded = fixture('tables.txt', lines)
+  t.strictSame(lines, recorded)
+
+  const rows = recorded
+    .map((line) => line.split(' '))
+    .map(([key, value]) => [key!, Buffer.from(value!, 'hex')] as const)
+  const old = await open(new Map(rows))
+  const repeated = await old.executor.prepare(old.replica, calls, undefined)
+  t.strictSame([repeated.change, (repeated.responses as Uint8Array[]).map(hex)], [undefined, group.slice(1)])
+  t.same(unpackValue((await old.executor.query(old.replica, call(0, 'count', {}))) as Uint8Array), [0, 5])
+  const [chunk] = await Array.fromAsync(old.replica.snapshot().chunks)
+  const own = rows.filter(([key]) => key.startsWith('1/'))
+  t.equal(hex(chunk!), hex(encodeEffects(own.map(([key, value]) => [key.slice(2), value.subarray(4)]))))
+})
+
+t.test('the tables of a later release are refused', async (t) => {
+  const stored = new Map<string, Uint8Array>()
+  await new CheckedRows(new MemoryDatabase(stored), t.threw).write([
+    ['format', Buffer.from('Quorate shard tables 2')],
+  ])
+  await t.rejects(open(stored), { code: 'SHARD_STORAGE_MISMATCH' })
+})
+
+t.test('the requests of a definition keep their bytes', async (t) => {
+  const { shards, name, input } = calls[0]!
+  const exchanges: [Api, unknown, unknown][] = [
+    [executeApi, calls[0], Uint8Array.of(1)],
+    [queryApi, { ...shard, shards, name, input, key: null }, Uint8Array.of(2)],
+    [roomApi, null, { isLow: true }],
+  ]
+  const inner = memoryNetwork().transport('host')
+  const frames: string[] = []
+  const transport: Transport = {
+    connect: (address) => inner.connect(address),
+    listen: (address, handler) =>
+      inner.listen(address, async (frame, context) => {
+        const response = await handler(frame, context)
+        frames.push(hex(frame), hex(response))
+        return response
+      }),
+  }
+  const handlers = exchanges.map(([api, , response]) => handle(api, () => response))
+  await using listener = await serveRpc({ transport, address: 'host:1', handlers })
+  await using client = rpcClient({
+    clock: systemClock,
+    random: systemRandom,
+    transport,
+    address: listener.address,
+  })
+  for (const [api, request] of exchanges) await client.request(api, request)
+  // The first exchange is that of the versions.
+  t.strictSame(frames.slice(2), fixture('command-frames.txt', frames.slice(2)))
+})

@@ -1,0 +1,117 @@
+// Virtual time.
+import { setTimeout as sleep } from 'node:timers/promises'
+import { until } from '@quorate/testkit'
+import t, { type Test } from 'tap'
+import { codeOf, type ClusterOptions, defaultLag, msOf } from '../support/cluster.ts'
+import { counters, Service } from './service.ts'
+
+async function open(t: Test, options: ClusterOptions = {}) {
+  const service = await Service.of(t, counters, { server: defaultLag, ...options })
+  const client = service.typed(counters)
+  await client.execute.put('old', { text: 'text' })
+  /** Writes for `ms`. @returns the distinct outcomes, the longest call and the smallest ISR */
+  const write = async (ms: number) => {
+    const seen = { codes: new Set<string>(), longestMs: 0, smallestIsr: Infinity }
+    for (const endMs = performance.now() + ms; performance.now() < endMs; await sleep(25)) {
+      const callMs = await msOf(async () => seen.codes.add(await codeOf(client.execute.add('k'))))
+      seen.longestMs = Math.max(seen.longestMs, callMs)
+      seen.smallestIsr = Math.min(seen.smallestIsr, service.partition.isr.length)
+    }
+    return { ...seen, codes: [...seen.codes] }
+  }
+  return { service, client, write }
+}
+
+for (const [role, id] of [
+  ['follower', 13],
+  ['leader', 11],
+] as const)
+  t.test(`a low ${role} leaves the ISR, stays out, and returns with room`, async (t) => {
+    const { service, write } = await open(t)
+    service.freeBytes.set(id, 1_000)
+    const first = await write(1_000)
+    t.strictSame([first.codes, first.longestMs < 500], [['ok'], true])
+    const { isr, partitionEpoch } = service.partition
+    t.strictSame([isr.length, isr.includes(id)], [2, false])
+    await write(12_000)
+    t.equal(service.partition.partitionEpoch, partitionEpoch)
+    t.equal(service.metrics.get(`shard_disk_full ${id}`), 1)
+    t.equal(service.warnings.filter(({ code }) => code === 'SHARD_DISK_FULL').length, 1)
+    service.freeBytes.clear()
+    await service.healed()
+    await sleep(1_000)
+    t.equal(service.metrics.get(`shard_disk_full ${id}`), 0)
+  })
+
+t.test('when all disks are low, only commands that put are refused, until there is room', async (t) => {
+  const { service, client, write } = await open(t)
+  for (const id of [11, 12, 13]) service.freeBytes.set(id, 1_000)
+  await write(500)
+  t.strictSame((await write(3_000)).codes, ['SHARD_DISK_FULL'])
+  const count = await client.read.count('k')
+  t.equal(await client.execute.peek('k'), count)
+  await client.execute.remove('old')
+  t.ok((await Array.fromAsync(client.export(0))).length > 0)
+  await service.lead(12)
+  t.equal(await codeOf(client.execute.add('k')), 'SHARD_DISK_FULL')
+  t.ok(service.partition.isr.length >= 2)
+  service.freeBytes.clear()
+  await sleep(300)
+  t.strictSame([await client.execute.add('k'), await client.read.text('old')], [count + 1, undefined])
+})
+
+for (const [minimum, ids, low, kept] of [
+  [1, [11, 12], [12], 2],
+  [3, [11, 12, 13], [11], 3],
+  [2, [11, 12, 13], [13, 11, 12], 2],
+] as const)
+  t.test(`an ISR of ${ids.length} with a minimum of ${minimum} keeps ${kept} members`, async (t) => {
+    const { service, write } = await open(t, { minimum, ids: [...ids] })
+    for (const id of low) {
+      service.freeBytes.set(id, 0)
+      t.equal((await write(1_500)).smallestIsr, kept)
+    }
+    t.strictSame((await write(100)).codes, ['SHARD_DISK_FULL'])
+  })
+
+t.test('two of five replicas leave one after the other', async (t) => {
+  const { service, write } = await open(t, { ids: [11, 12, 13, 14, 15] })
+  for (const id of [11, 14]) service.freeBytes.set(id, 0)
+  t.strictSame((await write(3_000)).codes, ['ok'])
+  t.strictSame(service.partition.isr, [12, 13, 15])
+})
+
+t.test('a low replica returns to an ISR that is below its minimum, so reads continue', async (t) => {
+  const { service, client, write } = await open(t)
+  service.freeBytes.set(13, 0)
+  await write(1_000)
+  await service.stop(12)
+  t.equal(await client.read.text('old'), 'text')
+  t.equal(await codeOf(client.execute.add('k')), 'SHARD_DISK_FULL')
+})
+
+t.test('a low leader that cannot reach the controller refuses to put, and keeps serving reads', async (t) => {
+  const { service, client } = await open(t, { server: { ...defaultLag, sessionTimeoutMs: 9_000 } })
+  service.freeBytes.set(11, 0)
+  await sleep(300)
+  await service.controller.close()
+  await client.execute.peek('k')
+  t.equal(await codeOf(client.execute.add('k')), 'SHARD_DISK_FULL')
+  t.equal(await client.read.text('old'), 'text')
+})
+
+t.test('a snapshot does not enter the reserve', async (t) => {
+  const { service, client } = await open(t, { server: { maxLagMs: 1_000, limits: { recentBytes: 0 } } })
+  await client.execute.add('k')
+  await client.execute.add('k')
+  service.freeBytes.set(14, 260 * 1_048_576)
+  await service.start(14)
+  await service.move([11, 12, 14])
+  await sleep(5_000)
+  t.strictSame(await service.keys(14, /^\d/), [])
+  t.ok(service.warnings.some(({ message }) => /a snapshot must leave/.test(message)))
+  service.freeBytes.clear()
+  await until(() => service.partition.replicas.join() === '11,12,14', { timeoutMs: 60_000 })
+  await sleep(500)
+  t.strictSame(await service.keys(13), ['format', 'mark'])
+})

@@ -1,0 +1,46 @@
+import { type Refusal, refuse } from '@quorate/store'
+import t from 'tap'
+import { z } from 'zod'
+import {
+  connectShards,
+  defineShards,
+  type ShardClient,
+  shardCommand,
+  shardQuery,
+  shardTable,
+} from '../../src/index.ts'
+
+type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false
+const users = shardTable('users', z.object({ name: z.string(), age: z.int().default(0) }))
+const rename = shardCommand({ users }, { name: z.string() }, async (tx, { name }, { key }) => {
+  if (tx.users.get(key)?.name === name) return refuse('same', { name })
+  tx.users.set(key, { name })
+  // @ts-expect-error a value lacks a field
+  tx.users.set(key, {})
+  return name.length
+})
+const age = shardQuery({ users }, {}, (tx, _, { key }) => {
+  // @ts-expect-error a query cannot write
+  tx.users.delete(key)
+  return tx.users.get(key)?.age
+})
+
+t.test('a client has the types of its definition, and one without has those of 0.12', async (t) => {
+  const options = { servers: ['unused:1'] }
+  const definition = defineShards({ name: 'users', shards: 2, commands: { rename }, queries: { age } })
+  await using client = connectShards(definition, options)
+  type Result<Call extends (...all: never[]) => unknown> = Awaited<ReturnType<Call>>
+  true satisfies Same<Result<typeof client.execute.rename>, number>
+  true satisfies Same<Result<typeof client.attempt.rename>, number | Refusal<'same', { name: string }>>
+  true satisfies Same<Result<typeof client.read.age>, number | undefined>
+  true satisfies Same<ReturnType<typeof connectShards<string>>['close'], ShardClient['close']>
+  true satisfies Same<ReturnType<typeof connectShards>, ShardClient>
+  await client.close()
+  // @ts-expect-error the input is required
+  await t.rejects(client.execute.rename('ann'), { code: 'SHARD_CLOSED' })
+  // @ts-expect-error a command needs a key
+  await t.rejects(client.execute.rename({ shard: 0 }, { name: 'Ann' }), TypeError)
+  const [plain] = [options].map(connectShards)
+  t.type(plain!.write, 'function')
+  await plain!.close()
+})
