@@ -1,10 +1,10 @@
-// Runs seeds of both layers: the counters on `openShardServer`, and this package. With --duties, it leaves out each duty of the first
-// and each rule of the second in turn, and expects a seed to fail.
+// Runs seeds of three layers: the counters on `openShardServer`, this package, and its built-in tables. With --duties, it leaves out each
+// duty or rule in turn, and expects a seed to fail.
 import { spawnSync } from 'node:child_process'
 import { registerHooks } from 'node:module'
 import { parseArgs } from 'node:util'
 import { duties, urlOf } from '../../../broker/test/shards/duties.ts'
-import { type Edit, rules } from './rules.ts'
+import { type Edit, rules, tableRules } from './rules.ts'
 
 const { values } = parseArgs({
   options: {
@@ -38,6 +38,10 @@ const layers: Readonly<Record<string, Layer>> = {
   package: {
     edits: rules,
     simulate: async (next) => (await import('./simulate.ts')).simulate(next, trace),
+  },
+  tables: {
+    edits: tableRules,
+    simulate: async (next) => (await import('./simulate.ts')).simulate(next, trace, true),
   },
 }
 

@@ -1,5 +1,6 @@
 import { errorCode } from '@quorate/base'
 import type { Run } from '../../../broker/test/shards/simulation/run.ts'
+import { decodeEffects } from '../../src/built-in/format.ts'
 import {
   type Chunks,
   encodeSnapshot,
@@ -11,7 +12,7 @@ import { History, type Operation } from './history.ts'
 import type { Observer } from './observer.ts'
 import { padding } from './storage.ts'
 import type { Lists } from './system.ts'
-import { secondTopic } from './topics.ts'
+import { chunksOf, connectLists, marksIn } from './tables/definition.ts'
 
 type Client = ShardClient<string, number, null, string[]>
 
@@ -22,6 +23,8 @@ const expected = {
   export: /^SHARD_(UNAVAILABLE|STORAGE_FAILED|TRANSFER_LOST)$/,
   import: /^SHARD_(UNAVAILABLE|STORAGE_FAILED|TRANSFER_LOST|OUTCOME_UNKNOWN)$/,
 }
+/** With tables, also these. */
+const expectedOfCommands = /^(SHARD_(LEADERS_LOST|DISK_FULL|OUTCOME_UNKNOWN)|parity)$/
 /** Of the steady load. */
 const maxPending = 8
 /** Between two steps of the load. */
@@ -43,6 +46,8 @@ export class Clients {
   writeShare = 0.7
   /** The share of callers that give up early. */
   abortShare = 0
+  /** With tables, the share of writes that refuse at one parity of the length. */
+  refusalShare = 0
   readonly writer: Client
   /** Only a refusal changes its routes, so it stays with a deposed leader that responds. */
   readonly reader: Client
@@ -75,13 +80,17 @@ export class Clients {
     { isCutFrom, timeoutMs = 3_000 }: { isCutFrom?: (machine: number) => boolean; timeoutMs?: number } = {},
   ): Client {
     const { system, random } = this.#run
-    const client: Client = connectShards({
+    const name = `client-${this.#all.length}`
+    const options = {
       servers: machines.map((machine) => `broker-${machine}:1`),
-      transport: system.wires.transport(`client-${this.#all.length}`, isCutFrom),
+      transport: system.wires.transport(name, isCutFrom),
       timeoutMs,
-      clock: system.cluster.clock,
+      clock: system.clocks.of(name, system.cluster.clock),
       random,
-    })
+    }
+    const client = (
+      system.hasTables ? connectLists(options, random, () => this.refusalShare) : connectShards(options)
+    ) as Client
     this.#all.push(client)
     return client
   }
@@ -126,7 +135,9 @@ export class Clients {
     const marks = await this.#record('export', shard, [], async (name) => {
       for await (const piece of client.export(name, { signal: this.#drawSignal() })) pieces.push(piece)
       items.push(...new SnapshotDecoder().push({ bytes: Buffer.concat(pieces), isLast: true }))
-      return items.slice(1).map((chunk) => Buffer.from(chunk as Uint8Array).toString())
+      const chunks = items.slice(1) as Uint8Array[]
+      if (this.#run.system.hasTables) return marksIn(chunks.flatMap((chunk) => decodeEffects(chunk)!))
+      return chunks.map((chunk) => Buffer.from(chunk).toString())
     })
     return marks && { pieces, header: items[0] as SnapshotHeader, marks }
   }
@@ -140,13 +151,12 @@ export class Clients {
   }
 
   /** A backup of several pieces, whose marks no other import has. */
-  variantOf({ header, marks: originals }: Backup): Backup {
+  variantOf({ header, marks: originals }: Backup, shard = 0): Backup {
     const marks = originals.map(() => `m${++this.#serial}`)
-    return {
-      header,
-      marks,
-      pieces: encodeSnapshot(header, [padding, ...marks.map((mark) => Buffer.from(mark))]),
-    }
+    const chunks = this.#run.system.hasTables
+      ? chunksOf(shard, marks)
+      : marks.map((mark) => Buffer.from(mark))
+    return { header, marks, pieces: encodeSnapshot(header, [padding, ...chunks]) }
   }
 
   async close(): Promise<void> {
@@ -190,13 +200,15 @@ export class Clients {
 
   #fail(kind: keyof typeof expected, shard: number, operation: Operation, error: unknown): void {
     const { violate, count, trace } = this.#observer
+    const { names, passingTopic, hasTables } = this.#run.system
     const { name, marks } = operation
     const code = errorCode(error) ?? ''
     trace?.(`${name} fails with ${code}: ${String(error)}`)
     const isAborted = (error as Error).name === 'AbortError'
     const isOvertaken = code === 'SHARD_NOT_EMPTY' && this.historyOf(shard).isContested
-    const isDeleted = code === 'SHARD_NOT_FOUND' && this.#run.system.names[shard]!.topicName === secondTopic
-    if (!expected[kind].test(code) && !isAborted && !isDeleted && !isOvertaken)
+    const isDeleted = code === 'SHARD_NOT_FOUND' && names[shard]!.topicName === passingTopic
+    const isExpected = expected[kind].test(code) || (hasTables && expectedOfCommands.test(code))
+    if (!isExpected && !isAborted && !isDeleted && !isOvertaken)
       violate(`${name} fails with ${code}: ${String(error)}`)
     operation.isRefused = code !== 'SHARD_OUTCOME_UNKNOWN' && !isAborted
     count(`${kind}s ${isAborted ? 'aborted' : operation.isRefused ? 'refused' : 'with an unknown outcome'}`)
@@ -209,8 +221,8 @@ export class Clients {
     if (this.#isClosed) return
     const { system, random } = this.#run
     const { clock } = system.cluster
-    const shard = random.pick(this.shards)
-    if (clock.now() >= this.#pausedUntilMs)
+    const shard = this.shards[random.upTo(this.shards.length)]!
+    if (clock.now() >= this.#pausedUntilMs && this.shards.length > 0)
       this.send(shard, Math.min(random.pick([1, 1, 2, 4]), maxPending - this.pending))
     clock.setTimer(random.between(0, maxIntervalMs), () => this.#tick())
   }

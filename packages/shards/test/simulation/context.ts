@@ -22,6 +22,7 @@ export async function repair(context: Context): Promise<void> {
   system.isolated.clear()
   slow.clear()
   for (const { disturbances } of system.storages.values()) disturbances.repair()
+  for (const database of system.databases.values()) database.isLow = false
   clients.onlyRead = undefined
   if (profile.minimum === 2) await restoreMinimum(context)
   for (const id of ids) await machines.start(id)

@@ -22,6 +22,8 @@ export interface DiskPorts extends Observer {
   readonly clock: Clock
   readonly random: SeededRandom
   readonly faults: DiskFaults
+  /** No `apply` throws by chance, because that would stop the server. */
+  readonly hasTables: boolean
 }
 
 interface Hang extends PromiseWithResolvers<void> {
@@ -94,7 +96,7 @@ export class Disturbances {
     const share = faults.share * (weights[method] ?? 0.5)
     const delayMs = random.chance(share) ? random.between(0, 300) : usualMs
     if (delayMs > 0) await sleep(clock, delayMs)
-    if (!random.chance(share / 2)) return
+    if (!random.chance(share / 2) || (method === 'apply' && this.#ports.hasTables)) return
     count(`storage errors ${when} the effect`)
     trace?.(`${method} throws ${when} its effect`)
     throw new Error('I/O error')

@@ -23,6 +23,8 @@ export interface Operation {
 export class History {
   /** The operations that have not ended. */
   pending = 0
+  /** An import has chosen the shard. */
+  isReserved = false
   readonly #operations: Operation[] = []
   /** The writes that had changed a replica when their outcome was reported as unknown. */
   readonly #orphans: string[] = []
@@ -59,9 +61,11 @@ export class History {
     return Array.from(final, (mark: string | undefined, index) => mark ?? `unseen ${index}`)
   }
 
-  /** What holds even after a loss. */
-  checkIntegrity(final: readonly string[]): void {
-    const allowed = new Set(this.#operations.flatMap(({ marks, isRefused }) => (isRefused ? [] : marks)))
+  /** What holds even after a loss. Only its receipt keeps a late attempt of a refused command from running. */
+  checkIntegrity(final: readonly string[], mayLoseReceipts = false): void {
+    const allowed = new Set(
+      this.#operations.flatMap(({ marks, isRefused }) => (isRefused && !mayLoseReceipts ? [] : marks)),
+    )
     for (const list of [final, ...this.#operations.map((operation) => operation.list ?? [])]) {
       assert(new Set(list).size === list.length, 'a write is applied twice')
       for (const mark of list) if (!allowed.has(mark)) assert.fail(`the refused write ${mark} has appeared`)

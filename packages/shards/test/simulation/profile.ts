@@ -3,6 +3,8 @@ import type { Limits } from '../../src/limits.ts'
 
 /** The settings of one seed. */
 export interface Profile {
+  /** The servers have a definition, and so the built-in storage and one topic. */
+  readonly hasTables: boolean
   /** With 2, the faults also change it for a while. */
   readonly minimum: 1 | 2
   /** It leaves the assumptions, with unclean elections and old disks. Writes may be lost and reads stale, but replicas must converge. */
@@ -15,21 +17,22 @@ export interface Profile {
   readonly limits: Partial<Limits>
 }
 
-export function drawProfile(random: SeededRandom): Profile {
+export function drawProfile(random: SeededRandom, hasTables: boolean): Profile {
   const mayLose = random.chance(0.12)
   return {
+    hasTables,
     minimum: random.chance(0.1) ? 1 : 2,
     mayLose,
     replicas: random.chance(0.15) ? 1 : random.pick([2, 2, 3]),
     controllers: random.chance(0.25) ? 3 : 1,
     hasBalancer: random.chance(0.8),
     maxCopiesPerFollower: random.pick([1, 8]),
-    // A retained group counts about 500 bytes, a mark in a snapshot 12, and a waiting request 2,000.
+    // A retained group counts about 500 bytes, or twice that with tables, a mark in a snapshot 12, and a waiting request 2,000.
     limits: {
-      ...(random.chance(0.6) && { recentBytes: random.pick([1_500, 4_000]) }),
+      ...(random.chance(0.6) && { recentBytes: random.pick([1_500, 4_000]) * (hasTables ? 2 : 1) }),
       ...(random.chance(0.2) && { pinnedBytes: 6_000 }),
       ...(random.chance(0.6) && { pieceBytes: random.pick([150, 600]) }),
-      ...(random.chance(0.3) && { groupBytes: 25 }),
+      ...(random.chance(0.3) && { groupBytes: hasTables ? 200 : 25 }),
       ...(random.chance(0.2) && { waitingBytes: 30_000 }),
       ...(random.chance(0.5) && { backups: random.pick([1, 2]) }),
       ...(random.chance(0.2) && { copies: 2 }),

@@ -70,3 +70,27 @@ export const rules: Readonly<Record<string, readonly Edit[]>> = {
     [server, '    shutdown?.fail(calls.failure)', 'clock.setTimer(200, () => shutdown?.fail(cause))'],
   ],
 }
+
+const executor = source('built-in/executor')
+
+/** The same for decision 97. */
+export const tableRules: Readonly<Record<string, readonly Edit[]>> = {
+  'tables, rule 2: a group without effects is confirmed': [
+    [
+      round,
+      'if (change !== undefined) this.#writes = taken',
+      'if (change !== undefined) this.#writes = taken; else this.#respond(taken)',
+    ],
+  ],
+  'tables, rule 6: a later attempt gets the receipt': [[executor, 'receipt.find()', 'undefined']],
+  'tables, rule 7: a repeat always leaves a receipt': [[executor, "request.attempt !== 'first'", 'false']],
+  'tables, rule 8: the floor refuses old deadlines': [[executor, 'request.deadlineMs < floorMs', 'false']],
+  'tables, rule 9: no new deadline after an unknown attempt': [
+    [source('built-in/typed-client'), 'if (isRepeat) {', 'if (false) {'],
+  ],
+  'tables, rule 10: an error after an unknown attempt is unknown': [
+    [source('client/calls'), 'if (doubted === undefined) throw error', 'throw error'],
+  ],
+  'tables: an error after a group was sent fails the storage': [[round, 'commands.fail(error)', ';']],
+  'tables: the leader acknowledges after its own write': [[round, 'await this.#ownWrite', ';']],
+}

@@ -26,12 +26,13 @@ import { type Scenario, write } from './scenarios/scenario.ts'
 import { storages } from './scenarios/storages.ts'
 import { topics } from './scenarios/topics.ts'
 import { Lists } from './system.ts'
+import { shardCount } from './tables/definition.ts'
+import { tableFaults } from './tables/faults.ts'
 import { configsOf, replaceTopic } from './topics.ts'
 
 const steps = 18
 const scenarios = { ...replication, ...bursts, ...storages, ...topics }
-const cycle = Object.keys(scenarios).length + 6
-const faults: Faults<Context> = {
+const packageFaults: Faults<Context> = {
   repair,
   repairAgain: repair,
   ...outages,
@@ -48,17 +49,24 @@ const faults: Faults<Context> = {
  * Runs the package and its client under faults.
  *
  * @param print - receives one line for each event
+ * @param hasTables - the servers have a definition, instead of a storage of their own
  * @returns the counts of requests and faults
  * @throws at a history that is not linearizable, unequal replicas, a broken promise to the storage, or a stall
  */
 export async function simulate(
   seed: number,
   print?: (line: string) => void,
+  hasTables = false,
 ): Promise<Record<string, number>> {
   const random = seededRandom(seed)
-  // Any `cycle` consecutive seeds run every scenario. The balancer would move the replicas that a scenario has chosen.
-  const named = Object.entries(scenarios)[seed % cycle]
-  const profile = { ...drawProfile(random), ...(named && { hasBalancer: false, ...named[1].needs }) }
+  // Consecutive seeds run every scenario in turn. The balancer would move the replicas that a scenario has chosen.
+  // The other scenarios need a second topic.
+  const all = Object.entries(hasTables ? replication : scenarios)
+  const named = all[seed % (all.length + 6)]
+  const profile = {
+    ...drawProfile(random, hasTables),
+    ...(named && { hasBalancer: false, ...named[1].needs }),
+  }
   const { controllers, hasBalancer } = profile
   const settings = { balancer: hasBalancer && { replaceAfterMs: sessionTimeoutMs } }
   const cluster = await TestCluster.open({ seed, controllers, brokers: 0, sessionTimeoutMs, settings })
@@ -80,12 +88,14 @@ export async function simulate(
   for (const id of ids) await system.start(id)
   await cluster.until(() => cluster.brokers.every(({ serving }) => serving))
   const configs = configsOf(profile)
-  const assignments = [0, 1].map((partitionIndex) => ({ partitionIndex, brokerIds: someServers() }))
+  const numbers = Array.from({ length: hasTables ? shardCount : 2 }, (_, index) => index)
+  const assignments = numbers.map((partitionIndex) => ({ partitionIndex, brokerIds: someServers() }))
   await clock.settle(
     system.execute.createTopics({ topics: [{ name: system.topicName, assignments, configs }] }),
   )
-  system.names.push(...[0, 1].map((partitionId) => ({ topicName: system.topicName, partitionId })))
+  system.names.push(...numbers.map((partitionId) => ({ topicName: system.topicName, partitionId })))
   const clients = new Clients(run, ids, observer)
+  clients.shards = [0, 1]
   const parts = { machines: new Machines(system), risk: new Risk(system), oldDisks: new Map() }
   const context: Context = { run, system, random, clients, slow, someServers, profile, counts, ...parts }
   for (const shard of clients.shards) await write(context, 2, shard)
@@ -132,7 +142,9 @@ async function runScenario(
 async function injectFaults(context: Context, { count, trace }: Observer): Promise<void> {
   const { run, system, random, machines, clients, risk, profile, oldDisks } = context
   // A scenario's topic may have one replica, or a list that would make every read costly.
-  if (system.names.length > 2 || random.chance(0.5)) await replaceTopic(context)
+  const faults = profile.hasTables ? { ...packageFaults, ...tableFaults } : packageFaults
+  if (profile.hasTables ? random.chance(0.2) : system.names.length > 2 || random.chance(0.5))
+    await replaceTopic(context)
   // Neither a minimum of 1 nor a single replica survives a loss of data.
   if (profile.minimum === 1 || profile.replicas === 1) risk.take('minimum', () => false)
   // Each seed omits some kinds of faults, so that the others meet more often.
@@ -153,6 +165,7 @@ async function injectFaults(context: Context, { count, trace }: Observer): Promi
     snapshotMs: random.pick([0, 100]),
   })
   clients.abortShare = random.pick([0, 0.05, 0.3])
+  clients.refusalShare = 0.3
   clients.pause(0)
   for (let step = 0; step < steps; step++) {
     if (step % 6 === 0)
@@ -177,7 +190,7 @@ async function checkRecovery(context: Context): Promise<void> {
   const { wires, diskFaults, cluster } = system
   // From here on, no request can hide a difference or repair it.
   clients.pause(Infinity)
-  Object.assign(wires, { share: 0, duplicates: 0 })
+  Object.assign(wires, { share: 0, duplicates: 0, stragglers: 0 })
   diskFaults.share = clients.abortShare = 0
   await repair(context)
   await run.until('requests do not end', () => clients.pending === 0 && wires.delayed === 0)
@@ -196,6 +209,10 @@ async function checkRecovery(context: Context): Promise<void> {
   // An abandoned transfer expires after a minute.
   const isReleased = (): boolean => ![...system.storages.values()].some((one) => one.hasOpenTransfers)
   assert(await run.within(70_000, isReleased, 500), 'a snapshot or an installation is left open')
+  await run.until(
+    'unused rows stay',
+    () => !ids.some((id) => system.databases.get(system.machineOf(id)!)?.hasLeftovers),
+  )
   const machines = ids.map((id) => system.machineOf(id)!)
   const client = clients.connect(machines, { timeoutMs: 30_000 })
   for (const shard of system.names.keys()) {
@@ -204,7 +221,7 @@ async function checkRecovery(context: Context): Promise<void> {
     const final = system.stored(system.partitions[shard]!.leader, shard)!.marks
     assert.deepEqual(read, final, `a read of shard ${shard} does not return what its replicas have`)
     const history = clients.historyOf(shard)
-    history.checkIntegrity(final)
+    history.checkIntegrity(final, profile.hasTables && profile.mayLose)
     if (!profile.mayLose) history.checkLinearizable(final)
   }
 }

@@ -1,3 +1,4 @@
+import type { PartitionName } from '@quorate/broker/internal'
 import type { Chunks } from '../../src/format/snapshot-stream.ts'
 import { decodeVersion } from '../../src/format/version.ts'
 import type { ShardInstallation, ShardReplica, ShardStorage } from '../../src/index.ts'
@@ -22,6 +23,8 @@ export class SimulatedStorage implements ShardStorage<string, number, null, stri
   /** The open replicas, with their open snapshots and installations. */
   readonly opened = new Map<string, Set<object>>()
   readonly memory: MemoryStorage
+  /** The built-in storage, or else `memory`. */
+  inner: ShardStorage<string, number, null, string[]>
   readonly #ports: StoragePorts
   /** The running call of each replica. */
   readonly #running = new Map<string, string>()
@@ -30,6 +33,7 @@ export class SimulatedStorage implements ShardStorage<string, number, null, stri
 
   constructor(replicas: Map<string, Stored>, ports: StoragePorts) {
     this.memory = Object.assign(new MemoryStorage(), { replicas })
+    this.inner = this.memory
     this.disturbances = new Disturbances(ports)
     this.#ports = ports
   }
@@ -64,18 +68,18 @@ export class SimulatedStorage implements ShardStorage<string, number, null, stri
   }
 
   list() {
-    return this.#call('list', '', () => this.memory.list())
+    return this.#call('list', '', () => this.inner.list())
   }
 
   remove(key: string) {
     if (this.opened.has(key)) this.#ports.violate(`${key} is removed while it is open`)
-    return this.#call('remove', key, () => this.memory.remove(key))
+    return this.#call('remove', key, () => this.inner.remove(key))
   }
 
-  async open(key: string): Promise<Replica> {
-    const { violate, onApplied, random, trace } = this.#ports
+  async open(key: string, partition: PartitionName): Promise<Replica> {
+    const { violate, onApplied, random, trace, hasTables } = this.#ports
     if (this.opened.has(key)) violate(`${key} is opened twice`)
-    const replica = await this.#call('open', key, () => this.memory.open(key))
+    const replica = await this.#call('open', key, () => this.inner.open(key, partition))
     const transfers = new Set<object>()
     this.opened.set(key, transfers)
     const call = <Result>(method: string, effect: () => Result, changes = 0): Promise<Awaited<Result>> => {
@@ -83,8 +87,9 @@ export class SimulatedStorage implements ShardStorage<string, number, null, stri
       return this.#call(method, key, effect, changes)
     }
     const apply: Replica['apply'] = async (changes, version, revision) => {
-      trace?.(`applies [${changes.join()}] to ${key} at ${decodeVersion(version).position.join()}`)
-      onApplied(changes)
+      const marks = hasTables ? [] : changes
+      trace?.(`applies [${marks.join()}] to ${key} at ${decodeVersion(version).position.join()}`)
+      onApplied(marks)
       if (!this.isFailing) return replica.apply(changes, version, revision)
       this.fail()
       // The failed write reappears at the restart.

@@ -1,8 +1,9 @@
 import { errorCode, type Logger, raceSignal } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
-import type { BrokerOptions, DiskLabel } from '@quorate/broker'
+import type { BrokerOptions, DeltaPublisher, DiskLabel } from '@quorate/broker'
 import { ShardedSystem } from '../../../broker/test/shards/sharded-system.ts'
 import type { TestCluster } from '../../../broker/test/support/cluster.ts'
+import { withDefinition } from '../../src/built-in/serve-definition.ts'
 import { keyOf } from '../../src/format/keys.ts'
 import { compareVersions, type ShardName, type ShardService } from '../../src/index.ts'
 import { serveOn } from '../../src/server/serve-shards.ts'
@@ -11,6 +12,9 @@ import type { DiskFaults } from './disturbances.ts'
 import type { Observer } from './observer.ts'
 import type { Profile } from './profile.ts'
 import { SimulatedStorage } from './storage.ts'
+import { SimulatedDatabase } from './tables/database.ts'
+import { lists } from './tables/definition.ts'
+import { WallClocks } from './wall-clocks.ts'
 import { Wires } from './wires.ts'
 
 export const maxLagMs = 600
@@ -18,6 +22,8 @@ export const maxLagMs = 600
 export interface Disk {
   label?: DiskLabel
   readonly replicas: Map<string, Stored>
+  /** Of the built-in storage. */
+  rows?: Map<string, Uint8Array>
 }
 
 /** Servers of the package, whose shards are lists of marks. */
@@ -25,7 +31,11 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
   readonly topicName = 'lists'
   /** The shards of all topics. The simulation knows a shard by its index here. */
   readonly names: ShardName[] = []
+  /** The topic that is deleted and created again. */
+  readonly passingTopic: string
+  readonly hasTables: boolean
   readonly wires: Wires
+  readonly clocks = new WallClocks()
   readonly diskFaults: DiskFaults = {
     share: 0,
     syncMs: 0,
@@ -36,6 +46,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
   }
   /** Of the running processes. */
   readonly storages = new Map<number, SimulatedStorage>()
+  readonly databases = new Map<number, SimulatedDatabase>()
   /** Every mark that some disk has stored. */
   readonly applied = new Set<string>()
   readonly #profile: Profile
@@ -45,6 +56,8 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
   constructor(cluster: TestCluster, profile: Profile, random: SeededRandom, observer: Observer) {
     super(cluster)
     this.wires = new Wires(cluster, random, this.isolated, observer)
+    this.hasTables = profile.hasTables
+    this.passingTopic = profile.hasTables ? this.topicName : 'others'
     this.#profile = profile
     this.#random = random
     this.#observer = observer
@@ -80,7 +93,9 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       // The snapshot of a leader that has stored nothing has a version, which equals none.
       const bytesOf = (version?: Uint8Array) =>
         compareVersions(version, undefined) === 0 ? '' : version!.join()
-      return new Set(states.map((state) => `${bytesOf(state!.version)} ${state!.marks.join()}`)).size === 1
+      const textOf = ({ version, marks, receipts = [] }: Stored) =>
+        [bytesOf(version), marks, receipts].join(' ')
+      return new Set(states.map((state) => textOf(state!))).size === 1
     })
   }
 
@@ -101,6 +116,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       this.#observer.count('kills')
       this.#observer.trace?.(`machine ${machine} is killed`)
       this.storages.get(machine)!.disturbances.kill()
+      Object.assign(this.databases.get(machine) ?? {}, { isDead: true })
       this.wires.kill(machine)
       this.cluster.network.kill(this.cluster.process(machine).host)
     }
@@ -142,6 +158,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       clock: options.clock!,
       random: this.#random,
       faults: this.diskFaults,
+      hasTables: this.hasTables,
       onApplied: (marks) => marks.forEach((mark) => this.applied.add(mark)),
     })
     const writeLabel = async (label: DiskLabel): Promise<void> => {
@@ -149,29 +166,28 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       await this.labelling()
     }
     const { limits, maxCopiesPerFollower } = this.#profile
-    const opening = serveOn(
-      {
-        ...options,
-        path: 'disk',
-        listen: `broker-${machine}:1`,
-        transport: this.wires.transport(machine),
-        change,
-        query,
-        storage,
-        failed: storage.failed,
-        maxLagMs,
-        maxCopiesPerFollower,
-        logger: this.#loggerOf(machine),
-        publishers: [
-          {
-            name: 'slow',
-            publish: async (_, { signal }) =>
-              void (await raceSignal(Promise.resolve(this.publishing(machine)), signal)),
-          },
-        ],
-      },
+    const publish: DeltaPublisher['publish'] = async (_, { signal }) =>
+      void (await raceSignal(Promise.resolve(this.publishing(machine)), signal))
+    const common = {
+      ...options,
+      clock: this.clocks.of(machine, options.clock!),
+      path: 'disk',
+      listen: `broker-${machine}:1`,
+      transport: this.wires.transport(machine),
+      maxLagMs,
+      maxCopiesPerFollower,
+      logger: this.#loggerOf(machine),
+      publishers: [{ name: 'slow', publish }],
+    }
+    const database = this.hasTables ? new SimulatedDatabase(disk) : undefined
+    const defined = database && withDefinition(lists, common, async () => database)
+    if (database !== undefined) this.databases.set(machine, database)
+    if (defined !== undefined) storage.inner = defined.options.storage as SimulatedStorage
+    const opening = serveOn<unknown, unknown>(
+      { ...(defined?.options ?? { ...common, change, query, failed: storage.failed }), storage },
       async () => ({ label: disk.label, writeLabel, close: async () => storage.unlock() }),
       limits,
+      defined?.extension,
     )
     const service = await this.cluster.clock.settle(opening)
     this.servers.set(machine, service)
@@ -189,7 +205,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       const isLoss =
         code === 'SHARD_WRITES_OVERWRITTEN' && !this.#profile.mayLose && !message.includes('an import')
       const isBug = err instanceof TypeError || errorCode(err) === 'INVARIANT_BROKEN'
-      if (isLoss || isBug || code === 'SHARD_STORAGE_MISMATCH')
+      if (isLoss || isBug || /^SHARD_(STORAGE_MISMATCH|COMMAND_FAILED)$/.test(code ?? ''))
         violate(`machine ${machine} logs: ${message}${isBug ? ` ${(err as Error).stack}` : ''}`)
     }
     return { debug: log, info: log, warn: log, error: log }

@@ -2,9 +2,8 @@ import assert from 'node:assert/strict'
 import { type Context, repair } from './context.ts'
 import type { Profile } from './profile.ts'
 
-/** Unlike the first topic, it is also deleted, and may have fewer than three replicas. */
-export const secondTopic = 'others'
-const first = { topicName: secondTopic, partitionId: 0 }
+/** Unlike the first topic, it is also deleted, and may have fewer than three replicas. With tables, the first topic is the only one. */
+const firstOf = ({ system }: Context) => ({ topicName: system.passingTopic, partitionId: 0 })
 
 export function configsOf({ minimum, mayLose }: Profile) {
   return [
@@ -32,15 +31,17 @@ async function insist(
 export async function createTopic(context: Context, brokerIds: number[], count = 1): Promise<number> {
   const { system, profile } = context
   const assignments = Array.from({ length: count }, (_, partitionIndex) => ({ partitionIndex, brokerIds }))
-  const topics = [{ name: secondTopic, assignments, configs: configsOf(profile) }]
+  const topics = [{ name: context.system.passingTopic, assignments, configs: configsOf(profile) }]
   await insist(
     context,
     () => system.execute.createTopics({ topics }),
-    () => system.partitionOf(first) !== undefined,
+    () => system.partitionOf(firstOf(context)) !== undefined,
   )
-  if (shardsOf(context, secondTopic).length === 0)
-    system.names.push(...assignments.map((_, partitionId) => ({ topicName: secondTopic, partitionId })))
-  return shardsOf(context, secondTopic)[0]!
+  if (shardsOf(context, context.system.passingTopic).length === 0)
+    system.names.push(
+      ...assignments.map((_, partitionId) => ({ topicName: context.system.passingTopic, partitionId })),
+    )
+  return shardsOf(context, context.system.passingTopic)[0]!
 }
 
 /** @returns the number of the new shard, unless the faults have prevented it */
@@ -59,19 +60,19 @@ export async function addShard(
 /** Deletes the second topic beside its requests, and checks their histories. */
 export async function deleteTopic(context: Context): Promise<void> {
   const { run, system, clients, profile } = context
-  const shards = shardsOf(context, secondTopic)
-  const topics = [{ topicId: system.partitionOf(first)!.topicId }]
+  const shards = shardsOf(context, context.system.passingTopic)
+  const topics = [{ topicId: system.partitionOf(firstOf(context))!.topicId }]
   await insist(
     context,
     () => system.execute.deleteTopics({ topics }),
-    () => system.partitionOf(first) === undefined,
+    () => system.partitionOf(firstOf(context)) === undefined,
   )
   clients.shards = clients.shards.filter((shard) => !shards.includes(shard))
   for (const shard of shards) {
     const history = clients.historyOf(shard)
     // A client would repeat them in the next topic of that name.
     await run.until('requests to a deleted topic do not end', () => history.pending === 0)
-    history.checkIntegrity([])
+    history.checkIntegrity([], profile.hasTables && profile.mayLose)
     if (!profile.mayLose) history.checkLinearizable(history.observed)
     clients.forget(shard)
   }
@@ -80,17 +81,18 @@ export async function deleteTopic(context: Context): Promise<void> {
 /** Gives the load a new second topic. The clients keep their routes to the old one. */
 export async function replaceTopic(context: Context): Promise<void> {
   const { run, system, clients, profile, someServers } = context
-  const count = shardsOf(context, secondTopic).length
+  const count = shardsOf(context, context.system.passingTopic).length
   if (count > 0) await deleteTopic(context)
   // A server that has not heard of the deletion would serve those routes.
   const isForgotten = (): boolean =>
     [...system.servers.keys()].every(
-      (machine) => !system.partitionOf(first, system.cluster.process(machine).store.image),
+      (machine) => !system.partitionOf(firstOf(context), system.cluster.process(machine).store.image),
     )
   if (!(await run.within(2_000, isForgotten))) await repair(context)
   await run.until('a server does not learn of a deletion', isForgotten)
   await createTopic(context, someServers().slice(0, profile.replicas), count || 1)
-  clients.shards.push(...shardsOf(context, secondTopic))
+  // With tables, the others await imports.
+  clients.shards.push(...shardsOf(context, system.passingTopic).slice(0, profile.hasTables ? 2 : Infinity))
 }
 
 function shardsOf({ system }: Context, topic: string): number[] {

@@ -13,6 +13,8 @@ export class Wires {
   share = 0
   /** The share of requests between servers that arrive twice. No transport repeats a client's request. */
   duplicates = 0
+  /** So many of the clients' next commands are reset at once, and arrive seconds later. */
+  stragglers = 0
   /** The longest extra time of an ordinary request. */
   jitterMs = 0
   /** Decides for a request before chance does: it waits for a promise, and `'lost'` resets it. */
@@ -91,6 +93,14 @@ export class Wires {
       this.#delay(random() ** 4 * 500)
         .then(() => connection.request(frame))
         .catch(() => undefined)
+    }
+    if (typeof from === 'string' && this.stragglers > 0 && frame.includes('append')) {
+      this.stragglers -= 1
+      this.#observer.count('attempts that arrive after their reset')
+      this.#delay(random.between(0, 2_500))
+        .then(() => connection.request(frame))
+        .catch(() => undefined)
+      throw disconnected()
     }
     await this.#carry(from, to, random.between(0, this.jitterMs))
     // A cancellation that overtakes its request has no effect.

@@ -8,6 +8,8 @@ export const query = z.null()
 export interface Stored {
   marks: string[]
   version?: Uint8Array | undefined
+  /** The other rows of a replica of the built-in storage. */
+  receipts?: unknown[]
 }
 
 /** A disk that outlives its server. A change appends a mark, and its result is the new length. */

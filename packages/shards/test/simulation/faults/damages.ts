@@ -20,7 +20,10 @@ export const damages: Faults<Context> = {
     const partition = system.partitions[shard]!
     const { memory } = system.storages.get(machine)!
     const erased = broker.suspend(partition, { hasLostData: true }).then(
-      () => Object.assign(memory.replicas.get(keyOf(partition)) ?? {}, { marks: [], version: undefined }),
+      // An application cannot erase tables, so their rows stay until a snapshot replaces them.
+      () =>
+        system.hasTables ||
+        Object.assign(memory.replicas.get(keyOf(partition)) ?? {}, { marks: [], version: undefined }),
       (error: unknown) => errorCode(error) === 'BROKER_SHARD_BUSY' || Promise.reject(error),
     )
     void run.watch(erased).then(() => {

@@ -13,7 +13,10 @@ async function restore({ system, clients, random }: Context, target: number): Pr
   if (backup !== undefined && backup.marks.length > 0) {
     const imports = Array.from({ length: random.pick([1, 1, 2, 3]) }, async (_, index) => {
       await sleep(system.cluster.clock, random.between(0, 100))
-      await clients.import(target, index === 0 && random.chance(0.5) ? backup : clients.variantOf(backup))
+      await clients.import(
+        target,
+        index === 0 && random.chance(0.5) && !system.hasTables ? backup : clients.variantOf(backup, target),
+      )
     })
     if (isBesideLoad)
       imports.push(sleep(system.cluster.clock, random.between(0, 150)).then(() => clients.send(target, 2)))
@@ -29,6 +32,17 @@ function beginRestore(context: Context, target: number): void {
   void context.run.watch(restore(context, target)).then(() => (history.pending -= 1))
 }
 
+/** A definition has all its shards from the start. */
+function restoreUnused(context: Context): void {
+  const { system, clients } = context
+  const isUnused = (shard: number): boolean =>
+    !clients.shards.includes(shard) && !clients.historyOf(shard).isReserved
+  const target = [...system.names.keys()].find(isUnused)
+  if (target === undefined) return
+  clients.historyOf(target).isReserved = true
+  beginRestore(context, target)
+}
+
 /** What operators and the controllers do beside the load. */
 export const operations: Faults<Context> = {
   /** With small limits, there are more of them than places. */
@@ -36,6 +50,7 @@ export const operations: Faults<Context> = {
     for (let left = random.pick([1, 1, 5]); left > 0; left--) void clients.export(random.pick(clients.shards))
   },
   async importIntoNewShard(context) {
+    if (context.system.hasTables) return restoreUnused(context)
     if (context.system.names.length >= maxShards) return
     const target = await addShard(context, context.system.topicName, context.someServers())
     if (target !== undefined) beginRestore(context, target)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { type Context, ids } from '../context.ts'
 import { maxLagMs } from '../system.ts'
-import { addShard, createTopic, deleteTopic, secondTopic } from '../topics.ts'
+import { addShard, createTopic, deleteTopic } from '../topics.ts'
 import { type Scenarios, served, write } from './scenario.ts'
 
 /** Keeps the images of the servers from advancing, for less time than `shardCount` waits. */
@@ -16,8 +16,8 @@ export const topics: Scenarios = {
       const { system, clients } = context
       await write(context, 1, await createTopic(context, [leader]))
       delayImages(context)
-      assert(await addShard(context, secondTopic, [leader]), 'the topic does not grow')
-      const count = await system.cluster.clock.settle(clients.writer.shardCount(secondTopic))
+      assert(await addShard(context, context.system.passingTopic, [leader]), 'the topic does not grow')
+      const count = await system.cluster.clock.settle(clients.writer.shardCount(context.system.passingTopic))
       assert.equal(count, 2, 'shardCount is stale')
     },
   },
@@ -30,7 +30,7 @@ export const topics: Scenarios = {
       delayImages(context)
       await deleteTopic(context)
       await createTopic(context, draw())
-      await system.cluster.clock.settle(clients.writer.shardCount(secondTopic))
+      await system.cluster.clock.settle(clients.writer.shardCount(context.system.passingTopic))
       const mark = await served(context, () => clients.write(shard))
       const { marks = [] } = system.stored(system.partitions[shard]!.leader, shard) ?? {}
       assert(marks.includes(mark), 'a write has gone to a deleted topic')
@@ -44,8 +44,8 @@ export const topics: Scenarios = {
       const backup = await served(context, () => clients.export(0))
       const shards = [
         await createTopic(context, [leader, second, third]),
-        (await addShard(context, secondTopic, [second, third, leader]))!,
-        (await addShard(context, secondTopic, [third, leader, second]))!,
+        (await addShard(context, context.system.passingTopic, [second, third, leader]))!,
+        (await addShard(context, context.system.passingTopic, [third, leader, second]))!,
       ]
       await run.pass(200)
       // A follower that misses its import then leaves the ISR, before a copy can hide that.
