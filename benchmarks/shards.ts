@@ -1,4 +1,4 @@
-/** One replicated shard on `level` beside etcd, from a client: on loopback, and with 20 ms between the servers. */
+/** Replicated shards on `level` beside etcd, from a client: on loopback, and with 20 ms between the servers. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,15 +7,43 @@ import { findEtcd } from '@quorate/testkit/etcd'
 import type { ProxyOperations } from './distance/proxy.ts'
 import { type Site, startEtcd } from './distance/systems.ts'
 import { buildPeer, loadableBy, startPeer } from './quorum/go-peer.ts'
-import { startShard } from './shards/cluster.ts'
+import { startShard, timeoutMs } from './shards/cluster.ts'
 import { type Benchmark, paired, repeated } from './table.ts'
 
-const works = [
-  { name: 'writes, 64 callers', inFlight: 64, reads: false, targets: { 0: 1.5, 20: 0.5 } },
-  { name: 'reads, 64 callers', inFlight: 64, reads: true, targets: {} },
-  { name: 'a write, one caller', inFlight: 1, reads: false, targets: { 20: 1.2 } },
-  { name: 'a read, one caller', inFlight: 1, reads: true, targets: { 20: 1.2 } },
-] as const
+const writes = { name: 'writes, 64 callers', inFlight: 64, reads: false }
+const write = { name: 'a write, one caller', inFlight: 1, reads: false }
+const reads = { name: 'reads, 64 callers', inFlight: 64, reads: true }
+const read = { name: 'a read, one caller', inFlight: 1, reads: true }
+
+type Work = typeof writes & { readonly targets?: Readonly<Record<number, number>> }
+
+const systems: readonly {
+  readonly suffix: string
+  readonly shards?: number
+  readonly works: readonly Work[]
+}[] = [
+  {
+    suffix: '',
+    shards: 1,
+    works: [
+      { ...writes, targets: { 0: 1.3, 20: 0.8 } },
+      { ...write, targets: { 0: 1.25, 20: 1.25 } },
+      reads,
+      { ...read, targets: { 20: 1.2 } },
+    ],
+  },
+  { suffix: ', 16 shards', shards: 16, works: [writes] },
+  {
+    suffix: ", the example's storage",
+    works: [
+      { ...writes, targets: { 0: 1.5, 20: 0.5 } },
+      { ...write, targets: { 20: 1.2 } },
+    ],
+  },
+]
+const valueBytes = 256
+/** After this much load, the shards delete as many receipts as they store. */
+const expirySeconds = timeoutMs / 1_000 + 65
 
 export const benchmark: Benchmark = async function* ({ runs, seconds }) {
   const program = findEtcd()
@@ -24,37 +52,35 @@ export const benchmark: Benchmark = async function* ({ runs, seconds }) {
   const root = mkdtempSync(join(tmpdir(), 'bench-shards-'))
   outer.defer(() => rmSync(root, { recursive: true, force: true }))
   const etcdClient = await buildPeer('etcd', root)
-  for (const roundTripMs of [0, 20] as const) {
-    await using stack = new AsyncDisposableStack()
-    const site = await siteAt(join(root, `${roundTripMs}`), roundTripMs, stack)
-    const ours = await startShard(site)
-    const etcd = await startEtcd(site, program)
-    const caller = startPeer(etcdClient, { clients: etcd.addresses[await etcd.leaderIndex()]! })
-    const theirs = stack.adopt(loadableBy(caller, [caller]), (loadable) => loadable.close())
-    for (const [index, { name, inFlight, reads, targets }] of works.entries()) {
-      const load = {
-        inFlight,
-        reads,
-        valueBytes: 256,
-        seconds: 2 * seconds,
-        warmUpSeconds: index < 2 ? 2 : 0.2,
-      }
-      const figure = inFlight === 1 ? 'p50Ms' : 'commitsPerSecond'
-      const pairs = await repeated(
-        runs,
-        async () => [(await ours(load))[figure], (await theirs.load(load))[figure]] as const,
-      )
-      const target = (targets as Readonly<Record<number, number>>)[roundTripMs]
-      yield {
-        row: `${roundTripMs === 0 ? 'Loopback' : `${roundTripMs} ms`}: ${name}`,
-        unit: inFlight === 1 ? 'ms' : 'requests/s',
-        peer: 'etcd',
-        promise: inFlight === 1 ? 'at most' : 'at least',
-        ...paired(pairs),
-        ...(target !== undefined && { target }),
+  for (const roundTripMs of [0, 20])
+    for (const [index, { suffix, shards, works }] of systems.entries()) {
+      await using stack = new AsyncDisposableStack()
+      const site = await siteAt(join(root, `${roundTripMs}-${index}`), roundTripMs, stack)
+      const ours = await startShard(site, shards)
+      if (shards !== undefined)
+        await ours({ ...writes, valueBytes, seconds: expirySeconds, warmUpSeconds: 0 })
+      const etcd = await startEtcd(site, program)
+      const caller = startPeer(etcdClient, { clients: etcd.addresses[await etcd.leaderIndex()]! })
+      const theirs = stack.adopt(loadableBy(caller, [caller]), (loadable) => loadable.close())
+      for (const { name, targets, ...work } of works) {
+        const isAlone = work.inFlight === 1
+        const load = { ...work, valueBytes, seconds: 2 * seconds, warmUpSeconds: isAlone ? 0.2 : 2 }
+        const figure = isAlone ? 'p50Ms' : 'commitsPerSecond'
+        const pairs = await repeated(
+          runs,
+          async () => [(await ours(load))[figure], (await theirs.load(load))[figure]] as const,
+        )
+        const target = targets?.[roundTripMs]
+        yield {
+          row: `${roundTripMs === 0 ? 'Loopback' : `${roundTripMs} ms`}: ${name}${suffix}`,
+          unit: isAlone ? 'ms' : 'requests/s',
+          peer: 'etcd',
+          promise: isAlone ? 'at most' : 'at least',
+          ...paired(pairs),
+          ...(target !== undefined && { target }),
+        }
       }
     }
-  }
 }
 
 async function siteAt(directory: string, roundTripMs: number, stack: AsyncDisposableStack): Promise<Site> {

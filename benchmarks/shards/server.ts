@@ -1,9 +1,10 @@
-/** A process that serves shards on the example's storage. */
+/** A process that serves shards from a definition, or on the example's storage. */
 import { controller } from '@quorate/controller'
 import { change, Documents, query } from '@quorate/example-sharded-documents/documents'
 import { serveShards } from '@quorate/shards'
 import { openStore } from '@quorate/store'
 import { readTask, serve } from '@quorate/testkit'
+import { valuesIn } from './definition.ts'
 
 export interface ServerTask {
   readonly id: number
@@ -11,11 +12,16 @@ export interface ServerTask {
   readonly listen: string
   readonly advertised: string
   readonly path: string
+  /** Of the definition. Without it, the server has the example's storage. */
+  readonly shards?: number | undefined
 }
 
-const { peers, ...task } = readTask() as ServerTask
+const { peers, shards, ...task } = readTask() as ServerTask
 const store = await openStore(controller, { peers })
-const storage = await Documents.open(task.path)
-const server = await serveShards({ ...task, store, change, query, storage, failed: storage.failed })
+const server = await (shards === undefined
+  ? Documents.open(task.path).then((storage) =>
+      serveShards({ ...task, store, change, query, storage, failed: storage.failed }),
+    )
+  : serveShards(valuesIn(shards), { ...task, store }))
 await server.broker.ready()
 serve({})

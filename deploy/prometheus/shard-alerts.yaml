@@ -16,3 +16,9 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The storage of {{ $value }} replicas on {{ $labels.instance }} keeps throwing. The log has the error. Unless a client repeats a bad change or query, free or replace the disk, or stop the server.'
+      - alert: ShardDiskFull
+        expr: '{__name__=~"(quorate_)?shard_disk_full"} > 0'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Less than minFreeBytes is free on {{ $labels.instance }}, so its replicas leave their ISRs, or their shards refuse commands that put. Add space, or move replicas away.'

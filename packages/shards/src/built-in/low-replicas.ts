@@ -67,13 +67,18 @@ export class LowReplicas {
     if (this.#leaver(name) === brokerId) throw isLow(brokerId)
     if (this.#partition(name)?.isr.includes(brokerId) !== false) return
     await this.#refresh(brokerId)
+    // The members may have filled or freed their disks since the last command.
+    if (this.#isLow(brokerId))
+      await Promise.all((this.#partition(name)?.isr ?? []).flatMap((id) => this.#refresh(id) ?? []))
     const partition = this.#partition(name)
     if (partition !== undefined && this.#isLow(brokerId)) this.#checkReturn(partition, brokerId)
   }
 
-  /** An ISR that is too small serves nothing, so a low replica may then catch up. It still refuses a snapshot. */
+  /** While the ISR takes no puts anyway, a low replica may catch up on recent groups, and so gets the deletions. It still refuses a snapshot. */
   #checkReturn(partition: Partition, brokerId: number): void {
-    if (partition.isr.length >= this.#minimumOf(partition)) throw isLow(brokerId)
+    const { isr } = partition
+    const isFull = isr.some((id) => this.#isLow(id)) && this.#nextToLeave(partition) === undefined
+    if (!isFull && isr.length >= this.#minimumOf(partition)) throw isLow(brokerId)
   }
 
   async #decide(name: PartitionName): Promise<string | undefined> {

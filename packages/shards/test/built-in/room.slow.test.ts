@@ -69,10 +69,23 @@ for (const [minimum, ids, low, kept] of [
     const { service, write } = await open(t, { minimum, ids: [...ids] })
     for (const id of low) {
       service.freeBytes.set(id, 0)
-      t.equal((await write(1_500)).smallestIsr, kept)
+      t.ok((await write(1_500)).smallestIsr >= kept)
     }
     t.strictSame((await write(100)).codes, ['SHARD_DISK_FULL'])
   })
+
+t.test(
+  'a replica that has left first returns once the others are low too, and gets the deletions',
+  async (t) => {
+    const { service, client, write } = await open(t)
+    service.freeBytes.set(13, 0)
+    await write(1_000)
+    for (const id of [11, 12]) service.freeBytes.set(id, 0)
+    await service.healed()
+    await client.execute.remove('old')
+    t.strictSame([await service.keys(13, /texts/), (await write(500)).codes], [[], ['SHARD_DISK_FULL']])
+  },
+)
 
 t.test('two of five replicas leave one after the other', async (t) => {
   const { service, write } = await open(t, { ids: [11, 12, 13, 14, 15] })

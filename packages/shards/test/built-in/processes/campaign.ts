@@ -1,0 +1,140 @@
+// Runs a definition on real processes: `faults`, `disks` (which mounts small file systems, and so needs root), `size` or `level`.
+import assert from 'node:assert/strict'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { randomInt } from 'node:crypto'
+import { mkdirSync, mkdtempSync, rmSync, statfsSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { eventually } from '@quorate/testkit'
+import { deploy, ids } from './deployment.ts'
+
+const megabyte = 1_000_000
+await using stack = new AsyncDisposableStack()
+const root = stack.adopt(mkdtempSync(`${tmpdir()}/shards-`), (path) => rmSync(path, { recursive: true }))
+const usedMegabytes = () =>
+  ids.map((id) => parseInt(spawnSync('du', ['-sm', `${root}/disk-${id}`]).stdout.toString()))
+
+/** Calls `step` from several callers until it returns false. @returns the number of calls */
+async function repeat(callers: number, step: (index: number) => Promise<unknown> | false) {
+  let count = 0
+  const caller = async () => {
+    for (let call; (call = step(count++)) !== false;) await call
+  }
+  await Promise.all(Array.from({ length: callers }, caller))
+  return count - callers
+}
+
+const campaigns: Record<string, () => Promise<void>> = {
+  async faults() {
+    const { underWrites, disturb, client, servers } = await deploy(root, stack)
+    const seen = await underWrites(() => disturb(100, 10))
+    console.log('100 elections, a rolling restart and 10 killed leaders:', seen)
+    assert.deepEqual(seen.errors, {})
+    let crashes = 0
+    const isDone = { value: false }
+    const supervised = Array.from(servers.values(), async (server) => {
+      for (; !isDone.value; await sleep(200))
+        if (!server.isOpen) await server.start().then(() => (crashes += 1))
+    })
+    const code = await client.execute.crash('key').catch((error) => error.code)
+    isDone.value = true
+    await Promise.all(supervised)
+    console.log('a command that ends its process:', { code, crashes })
+  },
+
+  async disks() {
+    for (const id of ids) {
+      const path = `${root}/disk-${id}`
+      mkdirSync(path)
+      execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=400m', 'tmpfs', path])
+      stack.defer(() => void execFileSync('umount', [path]))
+    }
+    const { underWrites, client, servers, partitions, healed } = await deploy(root, stack, 128 * megabyte)
+    const leave = (id: number, freeBytes: number) => {
+      const { bavail, bsize } = statfsSync(`${root}/disk-${id}`)
+      spawnSync('fallocate', ['-l', `${bavail * bsize - freeBytes}`, `${root}/disk-${id}/other`])
+    }
+    const free = () => ids.forEach((id) => rmSync(`${root}/disk-${id}/other`, { force: true }))
+    const isrs = () => partitions().map(({ isr }) => isr.join())
+
+    const one = await underWrites(() =>
+      sleep(2_000)
+        .then(() => leave(11, 100 * megabyte))
+        .then(() => sleep(8_000)),
+    )
+    console.log('one disk is low:', one, isrs())
+    free()
+    await healed()
+
+    const rows = 50
+    const isFilled = (error: { code: string }) => (assert.equal(error.code, 'SHARD_DISK_FULL'), true)
+    let filled = 0
+    while ((await client.execute.fill(`${filled}`, { rows, bytes: 10_000 }).catch(isFilled)) !== true)
+      filled += 1
+    console.log('all disks are low:', await underWrites(() => sleep(3_000), 20), isrs(), usedMegabytes())
+    await repeat(8, (index) => index < filled && client.execute.drop(`${index}`, { rows }))
+    const startMs = performance.now()
+    await eventually('a write succeeds', () => client.execute.add('other'), { timeoutMs: 60_000 })
+    console.log(`writes resume ${Math.round(performance.now() - startMs)} ms after the deletions`)
+    console.log('after them:', await underWrites(() => sleep(10_000)), isrs(), usedMegabytes())
+
+    await Promise.all(ids.map((id) => servers.get(id)!.restart({ minFreeBytes: 0 })))
+    await healed()
+    const full = await underWrites(async () => {
+      await sleep(2_000)
+      for (const id of ids) leave(id, 0)
+      await sleep(10_000)
+      free()
+      await sleep(2_000)
+      await Promise.all(ids.map((id) => servers.get(id)!.restart()))
+      await healed()
+      await sleep(2_000)
+    })
+    console.log('all disks are really full for 10 s:', full)
+  },
+
+  async size() {
+    const { client, servers, partitions } = await deploy(root, stack)
+    const [keys, rows] = [Number(process.argv[3] ?? 5) * 1_000, 250]
+    const peaks = () => Promise.all(Array.from(servers.values(), (server) => server.call('peaks')))
+    await repeat(3, (index) => index < keys && client.execute.fill(`${index}`, { rows, bytes: 4_000 }))
+    console.log('filled:', usedMegabytes(), await peaks())
+    // It empties the page cache of these files.
+    spawnSync('sh', [
+      '-c',
+      `find '${root}' -name '*.ldb' -exec dd if={} iflag=nocache count=0 status=none ';'`,
+    ])
+    const endMs = performance.now() + 120_000
+    const count = await repeat(
+      64,
+      () =>
+        performance.now() < endMs && client.execute.rewrite(`${randomInt(keys)}`, { row: randomInt(rows) }),
+    )
+    console.log(`${count} random commands in 2 minutes:`, await peaks())
+    console.log(
+      'partition epochs:',
+      partitions().map(({ partitionEpoch }) => partitionEpoch),
+    )
+    await servers.get(11)!.kill('SIGTERM')
+    const startMs = performance.now()
+    await servers.get(11)!.start()
+    console.log(`a start takes ${Math.round(performance.now() - startMs)} ms`)
+  },
+
+  async level() {
+    const { client } = await deploy(root, stack)
+    for (let minute = 1; minute <= 10; minute++) {
+      const endMs = performance.now() + 60_000
+      const count = await repeat(
+        64,
+        (index) =>
+          performance.now() < endMs && client.execute.fill(`${index % 10_000}`, { rows: 1, bytes: 256 }),
+      )
+      console.log(`minute ${minute}: ${count} commands, megabytes`, usedMegabytes())
+    }
+  },
+}
+
+const campaign = campaigns[process.argv[2] ?? '']
+if (campaign === undefined) throw new Error(`name one of: ${Object.keys(campaigns).join(', ')}`)
+await campaign()

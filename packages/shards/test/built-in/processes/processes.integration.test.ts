@@ -1,0 +1,29 @@
+import { spawnSync } from 'node:child_process'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { until } from '@quorate/testkit'
+import t from 'tap'
+import { deploy, ids } from './deployment.ts'
+
+const timeout = 240_000
+
+t.test('elections, restarts and a killed leader give the callers no error', { timeout }, async (t) => {
+  await using stack = new AsyncDisposableStack()
+  const { underWrites, disturb } = await deploy(t.testdir(), stack)
+  const { increments, errors } = await underWrites(() => disturb(6, 1), 20)
+  t.strictSame([increments > 0, errors], [true, {}])
+})
+
+const skip = spawnSync('prlimit', ['--version']).status !== 0 && 'needs prlimit'
+
+t.test('a failed write on all servers loses nothing at their restart', { timeout, skip }, async (t) => {
+  await using stack = new AsyncDisposableStack()
+  const { underWrites, servers, healed } = await deploy(t.testdir(), stack)
+  await underWrites(async () => {
+    await sleep(1_000)
+    for (const { pid } of servers.values()) spawnSync('prlimit', ['--pid', `${pid}`, '--fsize=2000:'])
+    await until(() => ids.filter((id) => !servers.get(id)!.isOpen).length >= 2, { timeoutMs: 30_000 })
+    await Promise.all(ids.map((id) => servers.get(id)!.restart()))
+    await healed()
+  }, 20)
+  t.strictSame((await underWrites(() => sleep(500))).errors, {})
+})
