@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import t, { type Test } from 'tap'
+import { Service } from './built-in/service.ts'
 import { Cluster, codeOf, defaultLag, shard } from './support/cluster.ts'
 
 const isInstalled =
@@ -13,10 +14,10 @@ const rules = join(import.meta.dirname, '../../../deploy/prometheus/shard-alerts
 const scrapeMs = 10_000
 
 /** Scrapes the gauges of a cluster, and lets promtool evaluate the rules on them. */
-async function open(t: Test) {
-  const cluster = await Cluster.open(t, { server: defaultLag })
-  await cluster.write(1)
-  const series = ['shard_held_replicas', 'shard_failing_replicas'].flatMap((name) =>
+async function open(t: Test, given?: Cluster) {
+  const cluster = given ?? (await Cluster.open(t, { server: defaultLag }))
+  if (given === undefined) await cluster.write(1)
+  const series = ['shard_held_replicas', 'shard_failing_replicas', 'shard_disk_full'].flatMap((name) =>
     [11, 12, 13].map((id) => ({ name, id, values: [] as number[] })),
   )
   const checks: object[] = []
@@ -98,5 +99,16 @@ t.test('no rule fires for a bad change on an idle shard, or for a long query', o
   void codeOf(cluster.client.read(shard, null))
   for (let count = 0; count < 13; count++) await expectAfter(scrapeMs)
   t.ok(series.every(({ values }) => values.at(-1) === 0))
+  evaluate()
+})
+
+t.test('a rule fires for an idle server below its reserve, and clears', options, async (t) => {
+  const service = await Service.of(t)
+  const { expectAfter, evaluate } = await open(t, service)
+  await expectAfter(20_000)
+  service.freeBytes.set(12, 0)
+  await expectAfter(80_000, { ShardDiskFull: 12 })
+  service.freeBytes.clear()
+  await expectAfter(20_000)
   evaluate()
 })

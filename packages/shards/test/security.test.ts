@@ -4,7 +4,9 @@ import { tlsTraits } from '@quorate/base/internal'
 import { openStore } from '@quorate/store'
 import { type Api, rpcClient, scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
 import t from 'tap'
+import { roomApi } from '../src/protocol/command-apis.ts'
 import { replicationApis } from '../src/protocol/replication-apis.ts'
+import { counters, Service } from './built-in/service.ts'
 import { Cluster, metadata, shard } from './support/cluster.ts'
 
 const mechanism = 'SCRAM-SHA-512'
@@ -48,6 +50,19 @@ t.test('each request needs its right, and no right of a client allows replicatio
   const body = { token: '', after: position, previous: position, groups: [], maxBytes: 1, ...step }
   for (const api of Object.values(replicationApis))
     await t.rejects(raw.request(api as Api, body), { code: 'RPC_NOT_AUTHORIZED' }, api.name)
+})
+
+t.test('a command needs the right to write, and a query the right to read', async (t) => {
+  const service = await Service.of(t, counters, { ids: [11, 12], server: secured })
+  const [reader, writer] = ['reader', 'writer'].map((user) => service.typed(counters, login(user)))
+  service.freeBytes.set(12, 0)
+  await t.rejects(writer!.execute.add('k'), { code: 'SHARD_DISK_FULL' }, 'the servers may ask each other')
+  t.equal(await reader!.read.count('k'), 0)
+  await t.rejects(reader!.execute.peek('k'), denied)
+  await t.rejects(service.typed(counters).read.count('k'), denied)
+  const ports = { clock: systemClock, random: systemRandom, transport: service.network.transport('client') }
+  await using raw = rpcClient({ ...ports, ...login('writer'), address: 'server-12:1' })
+  await t.rejects(raw.request(roomApi, null), { code: 'RPC_NOT_AUTHORIZED' })
 })
 
 t.test('a server warns if it is less secured than its store, and refuses half of the options', async (t) => {

@@ -95,6 +95,26 @@ for (const epoch of ['leaderEpoch', 'partitionEpoch'])
     })
   })
 
+t.test('a leader resigns only at the current epoch, and only to members of the ISR', async (t) => {
+  const cluster = new TestCluster()
+  cluster.create('a', [[1, 2, 3]])
+  cluster.sync('a', 0, [1, 3])
+  const { topicId, leaderEpoch, partitionEpoch } = cluster.partition('a')
+  const resign = (isr: number[], epoch: number, error: string) => {
+    const newIsrWithEpochs = isr.map((brokerId) => ({ brokerId }))
+    const partitions = [
+      { partitionIndex: 0, leaderEpoch, partitionEpoch: epoch, newIsrWithEpochs, resigns: true },
+    ]
+    t.match(cluster.run('alterPartition', { ...identity(cluster, 1), topics: [{ topicId, partitions }] }), {
+      topics: [{ partitions: [{ error }] }],
+    })
+  }
+  resign([3], partitionEpoch - 1, 'INVALID_UPDATE_VERSION')
+  for (const isr of [[], [1, 3], [2, 3]]) resign(isr, partitionEpoch, 'INVALID_REQUEST')
+  resign([3], partitionEpoch, 'NEW_LEADER_ELECTED')
+  t.has(cluster.partition('a'), { leader: 3, leaderEpoch: leaderEpoch + 1, isr: [3] })
+})
+
 for (const [least, compared] of [
   [1, [1]],
   [2, [1, 2, 3]],

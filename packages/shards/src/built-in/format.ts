@@ -35,7 +35,7 @@ export function encodeEffects(effects: Iterable<Effect>): Uint8Array {
 export function decodeEffects(bytes: unknown): Effect[] | undefined {
   let flat: unknown
   try {
-    flat = packr.unpack(bytes as Uint8Array)
+    flat = packr.unpack(bytes)
   } catch {
     return undefined
   }

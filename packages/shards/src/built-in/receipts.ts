@@ -30,7 +30,8 @@ export class Receipt {
   /** The outcome of an earlier attempt. */
   find(): Uint8Array | undefined {
     const row = this.#others
-    for (let at = 0; row !== undefined && at < row.length; at += 2 + row[at + 1]!) {
+    if (row === undefined) return undefined
+    for (let at = 0; at < row.length; at += 2 + row[at + 1]!) {
       if (row[at] !== this.#place) continue
       const length = row[at + 1]!
       if (length !== elsewhere) return row.subarray(at + 2, at + 2 + length)

@@ -92,7 +92,7 @@ export class TableReplica implements ShardReplica, Source {
     return {
       write: async (chunk) => {
         const effects = this.#decoded(chunk, given, 'snapshot')
-        const head = effects.find(([row]) => row === headRow)?.[1]
+        const head = effects.findLast(([row]) => row === headRow)?.[1]
         if (isImport && head !== undefined) this.#checkImport(decodeHead(head))
         await checkRoomForCopy()
         await rows.write([], `${staged}/`, effects)

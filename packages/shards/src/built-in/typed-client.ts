@@ -111,7 +111,7 @@ export function connectDefinition(
   const query: Call = async (name, target, given = {}, { signal } = {}) => {
     const isNumbered = typeof target === 'object' && target !== null
     if (!isNumbered) checkKey(target, `the key of ${name}`)
-    const key = isNumbered ? null : (target as string)
+    const key = isNumbered ? null : target
     const shard = numbered(
       key === null ? (target as { readonly shard?: unknown }).shard : shardOf(key, shards),
     )

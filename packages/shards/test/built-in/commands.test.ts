@@ -125,7 +125,7 @@ t.test('slow commands do not delay the first responses, or stop the heartbeats',
 })
 
 t.test('invalid inputs and keys are refused', async (t) => {
-  const newer = defineShards({ ...{ name: 'marks', shards: 1 }, commands: { extra: commands.add } })
+  const newer = defineShards({ name: 'marks', shards: 1, commands: { extra: commands.add } })
   const calls = [
     client.execute.add('k', { by: 'one' } as never),
     client.execute.add('k', { bye: 1 } as never),

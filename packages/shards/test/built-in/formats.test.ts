@@ -25,6 +25,7 @@ function fixture(name: string, lines: readonly string[]) {
   return readFileSync(fileOf(name), 'utf8').trimEnd().split('\n')
 }
 
+const fail = (error: unknown) => t.error(error)
 const nowMs = 1_800_000_000_000
 const shard = { topicName: 'marks', topicId: 'AbCdEfGhIjKlMnOpQrSt-_', partitionId: 0 }
 const call = (sequence: number, name: string, input: object): CommandRequest => ({
@@ -47,11 +48,11 @@ const calls = [
 ]
 
 async function open(stored: Map<string, Uint8Array>) {
-  const rows = new CheckedRows(new MemoryDatabase(stored), t.threw)
+  const rows = new CheckedRows(new MemoryDatabase(stored), fail)
   const storage = new TableStorage()
   await storage.start({
     rows,
-    cleaner: new Cleaner(rows, t.threw),
+    cleaner: new Cleaner(rows, fail),
     shards: 1,
     checkRoomForCopy: async () => {},
   })
@@ -91,7 +92,7 @@ t.test('the effects, outcomes and rows of format 1 are written and read', async 
 
 t.test('the tables of a later release are refused', async (t) => {
   const stored = new Map<string, Uint8Array>()
-  await new CheckedRows(new MemoryDatabase(stored), t.threw).write([
+  await new CheckedRows(new MemoryDatabase(stored), fail).write([
     ['format', Buffer.from('Quorate shard tables 2')],
   ])
   await t.rejects(open(stored), { code: 'SHARD_STORAGE_MISMATCH' })

@@ -28,6 +28,7 @@ import { topics } from './scenarios/topics.ts'
 import { Lists } from './system.ts'
 import { shardCount } from './tables/definition.ts'
 import { tableFaults } from './tables/faults.ts'
+import { tableScenarios } from './tables/scenarios.ts'
 import { configsOf, replaceTopic } from './topics.ts'
 
 const steps = 18
@@ -61,7 +62,7 @@ export async function simulate(
   const random = seededRandom(seed)
   // Consecutive seeds run every scenario in turn. The balancer would move the replicas that a scenario has chosen.
   // The other scenarios need a second topic.
-  const all = Object.entries(hasTables ? replication : scenarios)
+  const all = Object.entries(hasTables ? { ...replication, ...tableScenarios } : scenarios)
   const named = all[seed % (all.length + 6)]
   const profile = {
     ...drawProfile(random, hasTables),
