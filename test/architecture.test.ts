@@ -277,6 +277,8 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'leader',
     'server',
     'client',
+    'built-in',
+    'serve-and-connect.ts',
     'conformance',
     'index.ts',
   ],
