@@ -42,6 +42,8 @@ export class Disturbances {
   isBroken = false
   /** The keys of the replicas whose `apply` throws. */
   readonly damaged = new Set<string>()
+  /** The same, for only the next `apply`. */
+  readonly failsOnce = new Set<string>()
   readonly #ports: DiskPorts
   readonly #hangs = new Set<Hang>()
   #isDead = false
@@ -78,7 +80,8 @@ export class Disturbances {
   ): Promise<Awaited<Result>> {
     await this.#disturb(method, key, 'before', this.#usualMs(method, changes))
     if (this.isBroken) throw new Error('the process is dead, or its disk has failed')
-    if (method === 'apply' && this.damaged.has(key)) throw new Error('the replica is damaged')
+    if (method === 'apply' && (this.damaged.has(key) || this.failsOnce.delete(key)))
+      throw new Error('the replica is damaged')
     const result = await effect()
     await this.#disturb(method, key, 'after', 0)
     return result

@@ -1,9 +1,10 @@
 import { sleep } from '@quorate/base'
-import { type Scenarios, served, write } from '../scenarios/scenario.ts'
+import { keyOf } from '../../../src/format/keys.ts'
+import { healed, type Scenarios, served, write } from '../scenarios/scenario.ts'
 
 const needs = { mayLose: false }
 
-/** A first attempt arrives late, or its response does not. The history shows a command that has run again. */
+/** The history shows a command that has run again, or that is lost. */
 export const tableScenarios: Scenarios = {
   /** The state has changed since the repeat was refused. */
   lateAfterRefusal: {
@@ -46,6 +47,21 @@ export const tableScenarios: Scenarios = {
       await served(context, () => clients.write(0))
       await run.settle(written)
       wires.intercept = () => undefined
+    },
+  },
+  /** The followers store a group whose write fails on the leader, and another command waits for the same position. */
+  errorAfterSending: {
+    needs,
+    async run(context, leader) {
+      const { run, system, machines, clients } = context
+      const { disturbances } = system.storages.get(leader)!
+      const key = keyOf(system.partitions[0]!)
+      disturbances.failsOnce.add(key)
+      void clients.write(0)
+      await run.within(100, () => disturbances.failsOnce.size === 0, 0.5)
+      await run.settle(clients.write(0))
+      await machines.stop(leader, false)
+      await healed(context)
     },
   },
 }
