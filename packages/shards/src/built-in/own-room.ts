@@ -5,13 +5,13 @@ import type { Host } from '../server/extension.ts'
 
 const intervalMs = 1_000
 /** A copy stops this far above the reserve, or one that does not fit would take the server's other replicas out of their ISRs. */
-const copyMargin = 1.25
+const margin = 1.25
 
 interface OwnRoomOptions {
   readonly freeBytes: () => Promise<number>
   readonly minFreeBytes: number
-  /** Called for each measurement below the reserve. */
-  readonly onLow: () => void
+  /** Called for each measurement below the margin, so that freed space can spare a replica from leaving. */
+  readonly onScarce: () => void
 }
 
 /** Whether this server's disk is below its reserve. */
@@ -35,12 +35,13 @@ export class OwnRoom {
 
   async isLow(): Promise<boolean> {
     const { metrics, report, logger } = this.#host
-    const { minFreeBytes, onLow } = this.#options
+    const { minFreeBytes, onScarce } = this.#options
     const freeBytes = await this.#freeBytes()
     const isLow = freeBytes < minFreeBytes
     if (isLow !== this.#isLow) metrics.set('shard_disk_full', Number(isLow))
     if (!isLow && this.#isLow === true) logger.info({ freeBytes }, 'the disk has room again')
     this.#isLow = isLow
+    if (freeBytes < margin * minFreeBytes) onScarce()
     if (!isLow) return false
     report(
       new ShardError(
@@ -48,13 +49,12 @@ export class OwnRoom {
         `only ${freeBytes} bytes are free, and minFreeBytes is ${minFreeBytes}`,
       ),
     )
-    onLow()
     return true
   }
 
   /** @throws SHARD_DISK_FULL */
   async checkForCopy(): Promise<void> {
-    const [freeBytes, neededBytes] = [await this.#freeBytes(), copyMargin * this.#options.minFreeBytes]
+    const [freeBytes, neededBytes] = [await this.#freeBytes(), margin * this.#options.minFreeBytes]
     if (freeBytes >= neededBytes) return
     const message = `server ${this.#host.id} has ${freeBytes} free bytes, and a snapshot must leave ${neededBytes}`
     throw new Declined('SHARD_DISK_FULL', message)

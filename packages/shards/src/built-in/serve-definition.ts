@@ -61,7 +61,7 @@ export function withDefinition<D extends Controller>(
     const rows = new CheckedRows(database, host.fail)
     const cleaner = new Cleaner(rows, host.fail)
     const freeBytes = (): Promise<number> => database.freeBytes()
-    const room = new OwnRoom(host, { freeBytes, minFreeBytes, onLow: () => cleaner.reclaim() })
+    const room = new OwnRoom(host, { freeBytes, minFreeBytes, onScarce: () => cleaner.reclaim() })
     const close = async (): Promise<void> => {
       room.close()
       await cleaner.close()

@@ -7,7 +7,7 @@ import type { Host } from '../../src/server/extension.ts'
 
 const fail = (error: unknown) => process.emitWarning(error as Error)
 
-export async function openRows(path: string, hasLabel = true) {
+async function openRows(path: string, hasLabel = true) {
   const host = { hasLabel, clock: systemClock, report: fail, fail } as unknown as Host
   return new CheckedRows(await openDatabase(path, host), () => undefined)
 }

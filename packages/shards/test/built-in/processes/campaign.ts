@@ -67,10 +67,14 @@ const campaigns: Record<string, () => Promise<void>> = {
     await healed()
 
     const rows = 50
-    const isFilled = (error: { code: string }) => (assert.equal(error.code, 'SHARD_DISK_FULL'), true)
     let filled = 0
-    while ((await client.execute.fill(`${filled}`, { rows, bytes: 10_000 }).catch(isFilled)) !== true)
-      filled += 1
+    // A compaction frees some space after the first refusals.
+    for (let refusals = 0; refusals < 10;) {
+      const error = await client.execute.fill(`${filled}`, { rows, bytes: 10_000 }).catch((thrown) => thrown)
+      assert.equal(error?.code ?? 'SHARD_DISK_FULL', 'SHARD_DISK_FULL')
+      if (error === undefined) [filled, refusals] = [filled + 1, 0]
+      else refusals += await sleep(500, 1)
+    }
     console.log('all disks are low:', await underWrites(() => sleep(3_000), 20), isrs(), usedMegabytes())
     await repeat(8, (index) => index < filled && client.execute.drop(`${index}`, { rows }))
     const startMs = performance.now()
