@@ -30,9 +30,9 @@ export interface ShardTableReader<Value extends z.ZodType = z.ZodType> {
   /** @throws SHARD_VALUE_INVALID if the stored value does not fit the schema, or has a field that the schema lacks */
   get(key: string): z.output<Value> | undefined
   /**
-   * Resolves with the rows as they were at the call.
+   * Resolves with the rows as they were at the call. A command or query that returns without awaiting it fails.
    *
-   * @throws SHARD_VALUE_INVALID; SHARD_LIMIT_EXCEEDED beyond 4 MiB, in which each row counts its key, its value and 64 bytes
+   * @throws SHARD_VALUE_INVALID; SHARD_LIMIT_EXCEEDED once the call's ranges exceed 4 MiB. Each counts 1 KiB, and each row its key, its value and 64 bytes
    */
   range(range?: ShardRange): Promise<[key: string, value: z.output<Value>][]>
 }
@@ -74,10 +74,11 @@ export interface ShardDefinition<
   Queries extends Procedures<'query'> = Procedures<'query'>,
 > {
   readonly kind: 'shard definition'
-  /** For `createTopics`, which also needs a `replicationFactor`. It sets `min.insync.replicas` to 2. */
+  /** For `createTopics`. It asks for three replicas, and a `min.insync.replicas` of 2. */
   readonly topic: {
     readonly name: string
     readonly numPartitions: number
+    readonly replicationFactor: number
     readonly configs: { name: string; value: string }[]
   }
   readonly commands: Commands
@@ -90,7 +91,7 @@ const maxShards = 100_000
  * Declares a table. Its values are checked when they are set and when they are read, and an unknown field is an error at any depth.
  *
  * @param name - up to 100 letters, digits, `_` and `-`. It is stored with each row, so a new name is a new, empty table
- * @throws TypeError for a schema that could change a stored value: a transform, pipe, codec, `overwrite`, `coerce` or `catch`
+ * @throws TypeError for a schema that could change a stored value: a transform, pipe, codec, `overwrite`, `trim`, `coerce` or `catch`
  */
 export function shardTable<Value extends z.ZodType>(name: string, value: Value): ShardTable<Value> {
   if (typeof name !== 'string' || !/^[\w-]{1,100}$/.test(name))
@@ -104,7 +105,7 @@ export function shardTable<Value extends z.ZodType>(name: string, value: Value):
 /**
  * Declares a command, which runs on the leader of its key's shard. Its writes are atomic: if it throws or returns `refuse(...)`, nothing
  * is written. It may read the clock and random numbers. It can run more than once before it takes effect, so it must change nothing but
- * `tx`. Its shard waits for it, and so an asynchronous one fails after 1 s.
+ * `tx`. Its shard waits for it, and so an asynchronous one fails after 1 s, apart from the time of its ranges.
  *
  * @param input - the schemas of its fields, or a `z.object`. An unknown field is refused
  * @throws TypeError
@@ -170,7 +171,7 @@ export function defineShards<
   const configs = [{ name: 'min.insync.replicas', value: '2' }]
   return Object.freeze({
     kind: 'shard definition',
-    topic: Object.freeze({ name, numPartitions: shards, configs }),
+    topic: Object.freeze({ name, numPartitions: shards, replicationFactor: 3, configs }),
     commands: checked(commands, 'command', 'shardCommand') as Commands,
     queries: checked(queries, 'query', 'shardQuery') as Queries,
   })

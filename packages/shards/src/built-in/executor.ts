@@ -9,7 +9,7 @@ import { Overlay } from './overlay.ts'
 import { errorOutcome, failure, runProcedure } from './procedures.ts'
 import { maxReceiptOverheadBytes, Receipt } from './receipts.ts'
 import type { TableReplica } from './table-replica.ts'
-import { tooLarge } from './transaction.ts'
+import { tooLarge, Transaction } from './transaction.ts'
 
 /** A group takes no further command after this long. */
 const maxGroupMs = 50
@@ -83,7 +83,7 @@ export class Executor {
   async query(replica: TableReplica, request: QueryRequest): Promise<Uint8Array | ShardError> {
     const mismatch = this.#mismatch(replica, request)
     if (mismatch !== undefined) return mismatch
-    const transaction = { overlay: new Overlay(replica), maxBytes: 0, isOpen: true }
+    const transaction = new Transaction(request.name, new Overlay(replica), 0, this.#host)
     const outcome = await runProcedure(this.#definition.queries, request, transaction, this.#host)
     const { resultBytes } = this.#host.limits
     if (outcome.length <= resultBytes) return outcome
@@ -93,7 +93,12 @@ export class Executor {
 
   #run(request: CommandRequest, overlay: Overlay, maxBytes: number): Uint8Array | Promise<Uint8Array> {
     if (request.attempt !== 'settle')
-      return runProcedure(this.#definition.commands, request, { overlay, maxBytes, isOpen: true }, this.#host)
+      return runProcedure(
+        this.#definition.commands,
+        request,
+        new Transaction(request.name, overlay, maxBytes, this.#host),
+        this.#host,
+      )
     const message = `${request.name} has lost two leaders, which it may have stopped, so it is not run again, and nothing was written`
     return errorOutcome('SHARD_LEADERS_LOST', message)
   }
@@ -116,7 +121,10 @@ export class Executor {
     const nowMs = Math.min(this.#host.clock.wallTime(), deadlineMs)
     const floorMs = Math.max(0, Math.floor((nowMs - graceMs) / periodMs) * periodMs)
     if (head === undefined || floorMs > head.floorMs)
-      group.set(headRow, encodeHead({ shard: request.partitionId, shards: request.shards, floorMs }))
+      group.set(
+        headRow,
+        encodeHead({ name: request.topicName, shard: request.partitionId, shards: request.shards, floorMs }),
+      )
   }
 
   /** The handler has compared the request's count with the definition's. */

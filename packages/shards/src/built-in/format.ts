@@ -54,18 +54,20 @@ export const headRow = '#head'
 
 /** Which shard the rows belong to, and the deadline below which receipts may be gone. */
 export interface ShardHead {
+  /** The definition's. */
+  readonly name: string
   readonly shard: number
   readonly shards: number
   readonly floorMs: number
 }
 
-export function encodeHead({ shard, shards, floorMs }: ShardHead): Uint8Array {
-  return packValue([shard, shards, floorMs])
+export function encodeHead({ name, shard, shards, floorMs }: ShardHead): Uint8Array {
+  return packValue([name, shard, shards, floorMs])
 }
 
 export function decodeHead(bytes: Uint8Array): ShardHead {
-  const [shard, shards, floorMs] = unpackValue(bytes) as [number, number, number]
-  return { shard, shards, floorMs }
+  const [name, shard, shards, floorMs] = unpackValue(bytes) as [string, number, number, number]
+  return { name, shard, shards, floorMs }
 }
 
 /** A floor is a multiple of it, so that the receipts of one row expire together. */

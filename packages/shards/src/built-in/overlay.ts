@@ -1,4 +1,3 @@
-import { ShardError } from '../errors.ts'
 import type { Bounds, Row } from './format.ts'
 
 /** The stored rows of a replica. */
@@ -7,9 +6,6 @@ export interface Source {
   pages(bounds: Bounds, reverse: boolean, limit: number): AsyncIterable<readonly Row[]>
 }
 
-const maxRangeBytes = 4 * 1_048_576
-/** It bounds the number of rows, which are parsed in one turn of the event loop. */
-const rowOverheadBytes = 64
 /** What an effect takes beside its key and value, at most. */
 const framingBytes = 8
 
@@ -43,8 +39,8 @@ export class Overlay {
     this.bytes = 0
   }
 
-  /** @throws SHARD_LIMIT_EXCEEDED */
-  async range(bounds: Bounds, reverse: boolean, limit: number): Promise<Row[]> {
+  /** @param count - gets each row, and throws to stop */
+  async range(bounds: Bounds, reverse: boolean, limit: number, count: (row: Row) => void): Promise<Row[]> {
     const written = new Map(
       [...(this.#below?.effects ?? []), ...this.effects].filter(
         ([row]) => compareKeys(row, bounds.gte) >= 0 && compareKeys(row, bounds.lt) < 0,
@@ -55,14 +51,9 @@ export class Overlay {
     const puts = [...written].filter((one): one is [string, Uint8Array] => one[1] !== undefined)
     puts.sort(([a], [b]) => order(b, a))
     const rows: Row[] = []
-    let bytes = 0
     const add = (row: Row): void => {
       if (rows.length === limit) return
-      bytes += Buffer.byteLength(row[0]) + row[1].length + rowOverheadBytes
-      if (bytes > maxRangeBytes) {
-        const message = `a range has more than ${maxRangeBytes} bytes after ${rows.length} rows; read it in pages, with limit and gt`
-        throw new ShardError('SHARD_LIMIT_EXCEEDED', message)
-      }
+      count(row)
       rows.push(row)
     }
     // Each write may hide one stored row.

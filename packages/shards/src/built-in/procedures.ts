@@ -7,13 +7,14 @@ import type { QueryRequest } from '../protocol/command-apis.ts'
 import type { Host } from '../server/extension.ts'
 import type { ShardAt, ShardProcedure } from './definition.ts'
 import { type Outcome, outcomes } from './format.ts'
-import { TableView, type Transaction } from './transaction.ts'
+import { TableView } from './table-view.ts'
+import type { Transaction } from './transaction.ts'
 import { parsed } from './values.ts'
 
 type Procedure = ShardProcedure<'command' | 'query'>
 type Ports = Pick<Host, 'clock' | 'metrics' | 'report'>
 
-/** An asynchronous command or query fails after this long, because it holds its shard. */
+/** An asynchronous command or query fails after this long, because it holds its shard. Its ranges have a limit in bytes instead. */
 const maxRunMs = 1_000
 const maxMessageLength = 1_000
 const late = Symbol('late')
@@ -45,7 +46,7 @@ export function runProcedure(
     return errorOutcome('SHARD_INPUT_INVALID', `the input of ${name} is invalid: ${errorMessage(error)}`)
   }
   const fail = (error: unknown): Uint8Array => {
-    transaction.isOpen = false
+    if (transaction.state === 'open') transaction.state = 'failed'
     transaction.overlay.clear()
     return failure(name, error, ports)
   }
@@ -54,21 +55,33 @@ export function runProcedure(
     for (const as in procedure.uses) tx[as] = new TableView(procedure.uses[as]!, transaction)
     const { answer, refusals } = withRefusals(() => procedure.run(tx as never, input as never, atOf(request)))
     const end = (result: unknown): Uint8Array => {
-      if (result === late) throw new Error(`it has not ended within ${maxRunMs} ms`)
+      transaction.state = 'returned'
+      if (transaction.pendingRanges > 0) throw new Error('it has returned without awaiting a range')
       const lost = refusals.find((refusal) => refusal !== result)
       if (lost !== undefined)
         throw new Error(`refuse('${lost.code}') was called, and its refusal not returned`)
-      transaction.isOpen = false
       if (!(result instanceof Refusal)) return packValue([outcomes.result, result] satisfies Outcome)
       transaction.overlay.clear()
       return packValue([outcomes.refusal, result.code as string, result.details] satisfies Outcome)
     }
-    return isThenable(answer)
-      ? within(ports.clock, maxRunMs, answer, late).then(end).catch(fail)
-      : end(answer)
+    return isThenable(answer) ? inTime(answer, transaction, ports).then(end).catch(fail) : end(answer)
   } catch (error) {
     return fail(error)
   }
+}
+
+/** A range is slow among many deleted rows, or while another shard blocks the process. Neither is a fault of this call. */
+async function inTime(
+  answer: Promise<unknown>,
+  transaction: Transaction,
+  { clock }: Ports,
+): Promise<unknown> {
+  const dueMs = clock.now() + maxRunMs
+  for (let leftMs = maxRunMs; leftMs > 0; leftMs = dueMs + transaction.rangeMs - clock.now()) {
+    const result = await within(clock, Math.ceil(leftMs), answer, late)
+    if (result !== late) return result
+  }
+  throw new Error(`it has not ended within ${maxRunMs} ms, apart from its ranges`)
 }
 
 /** Reports the error of a run, with its stack. */

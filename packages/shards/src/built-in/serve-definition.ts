@@ -68,8 +68,8 @@ export function withDefinition<D extends Controller>(
       await rows.close()
     }
     try {
-      const shards = definition.topic.numPartitions
-      await storage.start({ rows, cleaner, shards, checkRoomForCopy: () => room.checkForCopy() })
+      const { name, numPartitions: shards } = definition.topic
+      await storage.start({ rows, cleaner, name, shards, checkRoomForCopy: () => room.checkForCopy() })
       await room.watch()
     } catch (error) {
       await close()

@@ -22,7 +22,8 @@ import type { Source } from './overlay.ts'
 export interface TablePorts {
   readonly rows: CheckedRows
   readonly cleaner: Cleaner
-  /** The definition's number of shards. */
+  /** The definition's name and number of shards. */
+  readonly name: string
   readonly shards: number
   readonly newGeneration: () => string
   /** @throws SHARD_DISK_FULL */
@@ -142,9 +143,10 @@ export class TableReplica implements ShardReplica, Source {
     return effects
   }
 
-  #checkImport({ shard, shards }: ShardHead): void {
-    if (shard === this.#shard && shards === this.#ports.shards) return
-    const message = `the export is of shard ${shard} of ${shards}, and this is shard ${this.#shard} of ${this.#ports.shards}`
+  #checkImport({ name, shard, shards }: ShardHead): void {
+    const own = this.#ports
+    if (name === own.name && shard === this.#shard && shards === own.shards) return
+    const message = `the export is of shard ${shard} of ${shards} of ${name}, and this is shard ${this.#shard} of ${own.shards} of ${own.name}`
     throw new Declined('SHARD_STORAGE_MISMATCH', message)
   }
 

@@ -1,117 +1,106 @@
-import { checkedOptions, flag, matching, onlyFields, optional, withDefault } from '@quorate/base'
 import { ShardError } from '../errors.ts'
-import { maxKeyBytes } from '../protocol/command-apis.ts'
-import type { ShardRange, ShardTable, ShardTableWriter } from './definition.ts'
-import { below } from './format.ts'
-import { compareKeys, type Overlay } from './overlay.ts'
-import { decodeValue, encodeValue } from './values.ts'
+import type { Host } from '../server/extension.ts'
+import type { Bounds, Row } from './format.ts'
+import type { Overlay } from './overlay.ts'
 
-/** One run of a command or a query. */
-export interface Transaction {
+/** For all ranges of a call, which holds its shard while it reads them. */
+const maxRangeBytes = 4 * 1_048_576
+/** These bound the numbers of ranges and of rows. */
+const rangeOverheadBytes = 1_024
+const rowOverheadBytes = 64
+
+/**
+ * One run of a command or a query.
+ *
+ * Code that it has not awaited, as in `forEach(async ...)`, may continue after its end. An error would be an unhandled rejection
+ * there, and end the process of each leader in turn. So a range then never settles, and a write is reported.
+ */
+export class Transaction {
+  state: 'failed' | 'open' | 'returned' = 'open'
+  pendingRanges = 0
   readonly overlay: Overlay
-  /** Zero for a query. */
-  readonly maxBytes: number
-  isOpen: boolean
-}
+  readonly #name: string
+  readonly #maxBytes: number
+  readonly #ports: Pick<Host, 'clock' | 'metrics' | 'report'>
+  #rangeBytes = 0
+  #endedRangeMs = 0
+  #pendingSinceMs = 0
 
-const bound = optional(matching<string>('a well-formed string', isWellFormed))
-const rangeCheck = onlyFields({
-  gt: bound,
-  gte: bound,
-  lt: bound,
-  lte: bound,
-  reverse: withDefault(flag, false),
-  limit: withDefault(
-    matching<number>(
-      'an integer of 0 or more',
-      (given) => given === Infinity || (Number.isInteger(given) && (given as number) >= 0),
-    ),
-    Infinity,
-  ),
-})
-
-/** What `tx` has for one table. */
-export class TableView implements ShardTableWriter {
-  readonly #table: ShardTable
-  readonly #transaction: Transaction
-
-  constructor(table: ShardTable, transaction: Transaction) {
-    this.#table = table
-    this.#transaction = transaction
+  /** @param maxBytes - of its writes; zero for a query */
+  constructor(
+    name: string,
+    overlay: Overlay,
+    maxBytes: number,
+    ports: Pick<Host, 'clock' | 'metrics' | 'report'>,
+  ) {
+    this.#name = name
+    this.overlay = overlay
+    this.#maxBytes = maxBytes
+    this.#ports = ports
   }
 
-  get(key: string): unknown {
-    const { name, value: schema } = this.#table
-    const bytes = this.#overlay.get(this.#rowOf(key))
-    return bytes && decodeValue(name, key, schema, bytes)
+  /** The time for which a range has been pending. */
+  get rangeMs(): number {
+    return this.#endedRangeMs + (this.pendingRanges > 0 ? this.#ports.clock.now() - this.#pendingSinceMs : 0)
   }
 
-  set(key: string, value: unknown): void {
-    const { name, value: schema } = this.#table
-    this.#write(this.#rowOf(key), encodeValue(name, key, schema, value))
+  get(row: string): Uint8Array | undefined {
+    this.#throwIfFailed()
+    return this.overlay.get(row)
   }
 
-  delete(key: string): void {
-    this.#write(this.#rowOf(key), undefined)
+  write(row: string, value: Uint8Array | undefined): void {
+    this.#throwIfFailed()
+    if (this.state === 'returned') return this.#reportLate()
+    if (this.#maxBytes === 0) throw new TypeError('a query cannot write; declare it with shardCommand')
+    this.overlay.set(row, value)
+    if (this.overlay.bytes > this.#maxBytes) throw tooLarge(this.#maxBytes)
   }
 
-  range(range: ShardRange = {}): Promise<[string, unknown][]> {
-    const rows = this.#range(range)
-    // A command that has ended without awaiting it must not end the process.
-    rows.catch(() => undefined)
-    return rows
-  }
-
-  async #range(range: ShardRange): Promise<[string, unknown][]> {
-    const { name, value: schema } = this.#table
-    const { gt, gte, lt, lte, reverse, limit } = checkedOptions('range', rangeCheck, range)
-    const all = below(name)
-    const rowsOf = (exact: string | undefined, before: string | undefined): string[] => [
-      ...(exact === undefined ? [] : [all.gte + exact]),
-      // No key lies between a key and that key with a zero byte.
-      ...(before === undefined ? [] : [`${all.gte}${before}\0`]),
-    ]
-    const bounds = {
-      gte: [all.gte, ...rowsOf(gte, gt)].toSorted(compareKeys).at(-1)!,
-      lt: [all.lt, ...rowsOf(lt, lte)].toSorted(compareKeys)[0]!,
+  /** Runs `read`, which calls {@link rows} once. */
+  range<Result>(read: () => Promise<Result>): Promise<Result> {
+    const { promise, resolve } = Promise.withResolvers<Result>()
+    if (this.state === 'returned') this.#reportLate()
+    if (this.state !== 'open') return promise
+    if (this.pendingRanges++ === 0) this.#pendingSinceMs = this.#ports.clock.now()
+    const reading = read()
+    const end = (): void => {
+      if (this.pendingRanges === 1) this.#endedRangeMs = this.rangeMs
+      this.pendingRanges -= 1
+      if (this.state === 'open') resolve(reading)
     }
-    return (await this.#overlay.range(bounds, reverse, limit)).map(([row, bytes]) => {
-      const key = row.slice(all.gte.length)
-      return [key, decodeValue(name, key, schema, bytes)]
-    })
+    reading.then(end, end)
+    // The command may await it later.
+    promise.catch(() => undefined)
+    return promise
   }
 
-  get #overlay(): Overlay {
-    if (this.#transaction.isOpen) return this.#transaction.overlay
-    throw new Error(`${this.#table.name} is used after its command or query has ended`)
+  /** @throws SHARD_LIMIT_EXCEEDED */
+  rows(bounds: Bounds, reverse: boolean, limit: number): Promise<Row[]> {
+    this.#countRead(rangeOverheadBytes)
+    return this.overlay.range(bounds, reverse, limit, ([row, value]) =>
+      this.#countRead(Buffer.byteLength(row) + value.length + rowOverheadBytes),
+    )
   }
 
-  #write(row: string, value: Uint8Array | undefined): void {
-    const { maxBytes } = this.#transaction
-    if (maxBytes === 0) throw new TypeError('a query cannot write; declare it with shardCommand')
-    const overlay = this.#overlay
-    overlay.set(row, value)
-    if (overlay.bytes > maxBytes) throw tooLarge(maxBytes)
+  #countRead(bytes: number): void {
+    if ((this.#rangeBytes += bytes) <= maxRangeBytes) return
+    const message = `its ranges have more than ${maxRangeBytes} bytes; read them in pages, with limit and gt, and one call for each`
+    throw new ShardError('SHARD_LIMIT_EXCEEDED', message)
   }
 
-  #rowOf(key: string): string {
-    checkKey(key, `a key of ${this.#table.name}`)
-    return `${this.#table.name}/${key}`
+  /** This stops a run that has timed out. Its promise has a handler. */
+  #throwIfFailed(): void {
+    if (this.state === 'failed') throw new Error(`${this.#name} uses tx after it has failed`)
   }
-}
 
-/** @throws TypeError, SHARD_LIMIT_EXCEEDED */
-export function checkKey(key: unknown, what: string): asserts key is string {
-  if (!isWellFormed(key)) throw new TypeError(`${what} must be a well-formed string`)
-  if (3 * key.length <= maxKeyBytes || Buffer.byteLength(key) <= maxKeyBytes) return
-  const message = `${what} has ${Buffer.byteLength(key)} bytes, and the limit is ${maxKeyBytes}`
-  throw new ShardError('SHARD_LIMIT_EXCEEDED', message)
+  #reportLate(): void {
+    const message = `${this.#name} uses tx after it has returned, which has no effect; await each promise`
+    this.#ports.metrics.add('shard_command_errors', 1)
+    this.#ports.report(new ShardError('SHARD_COMMAND_FAILED', message))
+  }
 }
 
 export function tooLarge(maxBytes: number): ShardError {
   return new ShardError('SHARD_LIMIT_EXCEEDED', `its writes and its result take more than ${maxBytes} bytes`)
-}
-
-function isWellFormed(given: unknown): given is string {
-  return typeof given === 'string' && given.isWellFormed()
 }

@@ -7,7 +7,7 @@ import { ShardError } from '../errors.ts'
 import { executeApi, queryApi } from '../protocol/command-apis.ts'
 import { type ShardDefinition, shardOf, type ShardProcedure } from './definition.ts'
 import { type Outcome, outcomes } from './format.ts'
-import { checkKey } from './transaction.ts'
+import { checkKey } from './table-view.ts'
 
 type Arguments<Input> = {} extends Input
   ? [input?: Input, options?: ShardCallOptions]
@@ -47,7 +47,7 @@ export interface TypedShardClient<
   readonly read: Callers<Definition['queries'], string | { readonly shard: number }, Refusal>
   /** Like `ShardClient.export`, for the shard with this number. */
   export(shard: number, options?: ShardCallOptions): AsyncIterable<Uint8Array>
-  /** Like `ShardClient.import`. @throws also SHARD_STORAGE_MISMATCH for the export of another number, count or storage; SHARD_DISK_FULL */
+  /** Like `ShardClient.import`. @throws also SHARD_STORAGE_MISMATCH for the export of another name, number, count or storage; SHARD_DISK_FULL */
   import(
     shard: number,
     source: Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>,

@@ -43,7 +43,9 @@ const reading = variant((schema) => constants.has(schema))
 export function checkValueSchema(table: string, root: Schema): void {
   const check = (schema: Schema): void => {
     const def = defOf(schema)
-    if (isConversion(schema) || def.type === 'catch' || ('coerce' in def && def.coerce))
+    // Even `trim` would change what is read once it is added, and could break an earlier check.
+    const overwrites = def.checks?.some((one) => one._zod.def.check === 'overwrite') === true
+    if (isConversion(schema) || overwrites || def.type === 'catch' || ('coerce' in def && def.coerce))
       throw new Error("it converts values, which belongs into a command's input")
     if (def.type !== 'default') return
     if (isConstantDefault(() => def.defaultValue)) constants.add(schema)

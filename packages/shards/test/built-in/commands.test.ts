@@ -87,15 +87,74 @@ t.test('a command that fails in any way writes nothing, and the others of its gr
   )
 })
 
-t.test('a tx cannot be used after its command, and a query cannot write', async (t) => {
-  const kept = Promise.withResolvers<Parameters<typeof script>[0]>()
-  await run((tx) => kept.resolve(tx))
-  const tx = await kept.promise
-  t.throws(() => tx.counts.set('late', 1), /after its command or query has ended/)
-  await t.rejects(tx.counts.range(), /has ended/)
+t.test('a query cannot write', async (t) => {
   script = ({ counts: table }) => table.set('late', 1)
   await t.rejects(client.read.run('k'), /a query cannot write/)
-  t.equal(await run(({ counts: table }) => void table.range({ limit: -1 })), undefined)
+})
+
+t.test('a command that does not await its ranges fails, and its callbacks never continue', async (t) => {
+  let continued = 0
+  const floating: typeof script = ({ counts: table }) => {
+    table.set('floating', 1)
+    void [1, -1].map(async (limit) => {
+      await table.range({ limit }).finally(() => (continued += 1))
+      table.set('floating', 2)
+    })
+  }
+  await t.rejects(run(floating), { code: 'SHARD_COMMAND_FAILED', message: /without awaiting a range/ })
+  await t.rejects(
+    run((tx) => (floating(tx, 0), JSON.parse('mine'))),
+    /mine/,
+  )
+  await sleep(100)
+  t.strictSame([await client.read.count('floating'), continued], [0, 0])
+})
+
+t.test('a write after its command has returned is reported, and ends no process', async (t) => {
+  const errors = service.metrics.get('shard_command_errors')!
+  await sleep(60_000)
+  await run(
+    ({ counts: table }) =>
+      void ['late'].map(async (key) => {
+        await sleep(1)
+        table.set(key, (table.get(key) ?? 0) + 1)
+      }),
+  )
+  await sleep(100)
+  t.strictSame(
+    [await client.read.count('late'), service.metrics.get('shard_command_errors')],
+    [0, errors + 1],
+  )
+  t.match(service.warnings.at(-1)!.message, /run uses tx after it has returned/)
+})
+
+t.test('a command that has timed out is stopped by its tx', async (t) => {
+  let rounds = 0
+  const endless: typeof script = async (tx) => {
+    for (; ; await sleep(300)) tx.counts.set('endless', ++rounds)
+  }
+  await t.rejects(run(endless), /within 1000 ms/)
+  await sleep(3_000)
+  t.strictSame([rounds, await client.read.count('endless')], [5, 0])
+})
+
+t.test('the time of its ranges does not count toward the limit of a call', async (t) => {
+  service.onRead = () => sleep(700)
+  t.teardown(() => void (service.onRead = undefined))
+  const reads = (pauseMs: number) =>
+    run(async ({ counts: table }) => {
+      for (let count = 0; count < 3; count++, await sleep(pauseMs)) await table.range({ limit: 1 })
+      return 'done'
+    })
+  t.equal(await reads(300), 'done')
+  await t.rejects(reads(400), /within 1000 ms/)
+})
+
+t.test('an endless loop of ranges ends at their limit', async (t) => {
+  script = async (tx) => {
+    for (;;) await tx.counts.range({ gt: '~' })
+  }
+  await t.rejects(client.read.run('k'), { code: 'SHARD_LIMIT_EXCEEDED' })
 })
 
 t.test('large commands that overflow their group take effect once', async (t) => {

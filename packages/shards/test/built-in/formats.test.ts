@@ -53,6 +53,7 @@ async function open(stored: Map<string, Uint8Array>) {
   await storage.start({
     rows,
     cleaner: new Cleaner(rows, fail),
+    name: 'marks',
     shards: 1,
     checkRoomForCopy: async () => {},
   })

@@ -57,35 +57,47 @@ t.test('an edited count fails the written shards, and starts none on too few par
   t.equal(await service.typed(of(2)).execute.add(keyIn(0, 2)), 2)
 })
 
-t.test('an import refuses another number, count or storage, and then takes the right export', async (t) => {
-  const source = await Service.of(t, of(2))
-  const before = source.typed(of(2))
-  await Promise.all([0, 1].map((number) => before.execute.add(keyIn(number, 2), { by: 5 + number })))
-  const single = await Service.of(t, counters, { ids: [11] })
-  await single.typed(counters).execute.add('k')
-  const otherCount = await exportOf(single.typed(counters), 0)
-  await single.stop(11)
-  single.definition = undefined
-  await single.start(12)
-  await single.createTopic('plain', [[12], [12]])
-  const plain = single.connect({ servers: ['server-12:1'] })
-  const foreign = { topicName: 'plain', partitionId: 0 }
-  await plain.write(foreign, 'mark')
-  await t.rejects(plain.import({ ...foreign, partitionId: 1 }, otherCount), {
-    code: 'SHARD_REVISION_UNSUPPORTED',
-  })
+t.test(
+  'an import refuses another name, number, count or storage, and then takes the right export',
+  async (t) => {
+    const source = await Service.of(t, of(2))
+    const before = source.typed(of(2))
+    await Promise.all([0, 1].map((number) => before.execute.add(keyIn(number, 2), { by: 5 + number })))
+    const single = await Service.of(t, counters, { ids: [11] })
+    await single.typed(counters).execute.add('k')
+    const otherCount = await exportOf(single.typed(counters), 0)
+    await single.stop(11)
+    single.definition = undefined
+    await single.start(12)
+    await single.createTopic('plain', [[12], [12]])
+    const plain = single.connect({ servers: ['server-12:1'] })
+    const foreign = { topicName: 'plain', partitionId: 0 }
+    await plain.write(foreign, 'mark')
+    await t.rejects(plain.import({ ...foreign, partitionId: 1 }, otherCount), {
+      code: 'SHARD_REVISION_UNSUPPORTED',
+    })
 
-  const target = await Service.of(t, of(2))
-  const after = target.typed(of(2))
-  await t.rejects(after.import(0, await exportOf(before, 1)), {
-    message: /shard 1 of 2, and this is shard 0/,
-  })
-  await t.rejects(after.import(0, otherCount), { code: 'SHARD_STORAGE_MISMATCH', message: /0 of 1.*0 of 2/ })
-  await t.rejects(after.import(0, plain.export(foreign)), { code: 'SHARD_STORAGE_MISMATCH' })
-  for (const number of [0, 1]) await after.import(number, before.export(number))
-  await target.lead(12)
-  t.strictSame(await Promise.all([0, 1].map((number) => after.execute.add(keyIn(number, 2)))), [6, 7])
-})
+    const target = await Service.of(t, of(2))
+    const after = target.typed(of(2))
+    await t.rejects(after.import(0, await exportOf(before, 1)), {
+      message: /shard 1 of 2 of marks, and this is shard 0/,
+    })
+    await t.rejects(after.import(0, otherCount), {
+      code: 'SHARD_STORAGE_MISMATCH',
+      message: /0 of 1.*0 of 2/,
+    })
+    await t.rejects(after.import(0, plain.export(foreign)), { code: 'SHARD_STORAGE_MISMATCH' })
+    const other = await Service.of(t, of(2, 'other'), { ids: [11] })
+    await other.createTopic('other', [[11], [11]])
+    await t.rejects(other.typed(of(2, 'other')).import(0, before.export(0)), {
+      code: 'SHARD_STORAGE_MISMATCH',
+      message: /of marks.*of other/,
+    })
+    for (const number of [0, 1]) await after.import(number, before.export(number))
+    await target.lead(12)
+    t.strictSame(await Promise.all([0, 1].map((number) => after.execute.add(keyIn(number, 2)))), [6, 7])
+  },
+)
 
 t.test('a server with a storage of its own gets no effects, and gives none', async (t) => {
   const service = await Service.of(t, counters, { assignments: [[11, 12]] })

@@ -51,6 +51,8 @@ export class Service extends Cluster {
   readonly freeBytes = new Map<number, number>()
   /** Awaited around each write of a database. */
   onWrite: (id: number, when: 'after' | 'before') => unknown = () => undefined
+  /** Awaited before each page of an iterator. */
+  onRead: (() => unknown) | undefined
   readonly #typed: { close(): Promise<void> }[] = []
 
   constructor(t: Test, options: ClusterOptions) {
@@ -76,6 +78,11 @@ export class Service extends Cluster {
       return {
         ...database,
         freeBytes: async () => this.freeBytes.get(id) ?? Infinity,
+        iterator: (range) => {
+          const inner = database.iterator(range)
+          const nextv = async (count: number) => (await this.onRead?.(), inner.nextv(count))
+          return { nextv, close: () => inner.close() }
+        },
         write: async (effects) => {
           await this.onWrite(id, 'before')
           await database.write(effects)

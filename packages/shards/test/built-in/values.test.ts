@@ -44,6 +44,8 @@ for (const [name, [around, wrap]] of Object.entries(containers))
       z.preprocess(String, z.string()),
       z.codec(z.string(), z.int(), { decode: Number, encode: String }),
       z.int().overwrite((n) => n + 1),
+      z.string().min(3).trim(),
+      z.record(z.string().toLowerCase(), z.int()),
       z.coerce.string(),
       z.int().catch(0),
       z.string().min(1).default(''),

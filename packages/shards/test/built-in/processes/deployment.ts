@@ -23,7 +23,7 @@ export async function deploy(root: string, stack: AsyncDisposableStack, minFreeB
     servers.set(id, stack.use(new Process(`${import.meta.dirname}/server.ts`, `${root}/${id}`, { task })))
   }
   await Promise.all(ids.map((id) => servers.get(id)!.start()))
-  await voter.execute.createTopics({ topics: [{ ...service.topic, replicationFactor: 3 }] })
+  await voter.execute.createTopics({ topics: [service.topic] })
   const client = stack.use(
     connectShards(service, { servers: ids.map((id) => servers.get(id)!.task!.listen) }),
   )

@@ -76,7 +76,7 @@ export function marksIn(rows: readonly Effect[]): string[] {
 /** The chunks of an export of this shard. */
 export function chunksOf(shard: number, list: readonly string[]): Uint8Array[] {
   const rows: Effect[] = [
-    [headRow, encodeHead({ shard, shards: shardCount, floorMs: 0 })],
+    [headRow, encodeHead({ name: 'lists', shard, shards: shardCount, floorMs: 0 })],
     ['lengths/', packValue(list.length)],
     ...list.map((mark, index): Effect => [`marks/${keyAt(index)}`, packValue(mark)]),
   ]
