@@ -81,6 +81,7 @@ async function inTime(
     const result = await within(clock, Math.ceil(leftMs), answer, late)
     if (result !== late) return result
   }
+  transaction.state = 'timed out'
   throw new Error(`it has not ended within ${maxRunMs} ms, apart from its ranges`)
 }
 

@@ -13,10 +13,11 @@ const rowOverheadBytes = 64
  * One run of a command or a query.
  *
  * Code that it has not awaited, as in `forEach(async ...)`, may continue after its end. An error would be an unhandled rejection
- * there, and end the process of each leader in turn. So a range then never settles, and a write is reported.
+ * there, and end the process of each leader in turn. So a range then never settles, and a write has no effect. It is reported
+ * unless the run has failed, which is reported itself.
  */
 export class Transaction {
-  state: 'failed' | 'open' | 'returned' = 'open'
+  state: 'failed' | 'open' | 'returned' | 'timed out' = 'open'
   pendingRanges = 0
   readonly overlay: Overlay
   readonly #name: string
@@ -45,13 +46,14 @@ export class Transaction {
   }
 
   get(row: string): Uint8Array | undefined {
-    this.#throwIfFailed()
+    this.#throwIfTimedOut()
     return this.overlay.get(row)
   }
 
   write(row: string, value: Uint8Array | undefined): void {
-    this.#throwIfFailed()
-    if (this.state === 'returned') return this.#reportLate()
+    this.#throwIfTimedOut()
+    if (this.state === 'returned') this.#reportLate()
+    if (this.state !== 'open') return
     if (this.#maxBytes === 0) throw new TypeError('a query cannot write; declare it with shardCommand')
     this.overlay.set(row, value)
     if (this.overlay.bytes > this.#maxBytes) throw tooLarge(this.#maxBytes)
@@ -89,9 +91,9 @@ export class Transaction {
     throw new ShardError('SHARD_LIMIT_EXCEEDED', message)
   }
 
-  /** This stops a run that has timed out. Its promise has a handler. */
-  #throwIfFailed(): void {
-    if (this.state === 'failed') throw new Error(`${this.#name} uses tx after it has failed`)
+  /** This stops the run. Its promise has a handler. */
+  #throwIfTimedOut(): void {
+    if (this.state === 'timed out') throw new Error(`${this.#name} uses tx after it has timed out`)
   }
 
   #reportLate(): void {

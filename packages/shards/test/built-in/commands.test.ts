@@ -128,6 +128,21 @@ t.test('a write after its command has returned is reported, and ends no process'
   t.match(service.warnings.at(-1)!.message, /run uses tx after it has returned/)
 })
 
+t.test('a callback that outlives the error of its command writes nothing, and ends no process', async (t) => {
+  const errors = service.metrics.get('shard_command_errors')!
+  let callback: Promise<void> | undefined
+  const throwing: typeof script = ({ counts: table }) => {
+    callback = sleep(1).then(() => table.set('stray', (table.get('stray') ?? 0) + 1))
+    throw new Error('mine')
+  }
+  await Promise.all([t.rejects(run(throwing), /mine/), sleep(100)])
+  await t.resolves(callback!)
+  t.strictSame(
+    [await client.read.count('stray'), service.metrics.get('shard_command_errors')],
+    [0, errors + 1],
+  )
+})
+
 t.test('a command that has timed out is stopped by its tx', async (t) => {
   let rounds = 0
   const endless: typeof script = async (tx) => {
