@@ -28,10 +28,24 @@ function variant(keepsDefault: (schema: Schema) => boolean): Variant {
       return copySchema(filled, { checks: [...(defOf(filled).checks ?? []), ...(def.checks ?? [])] })
     }
     const changes = mappedChildren(schema, map)
-    if (def.type === 'object') changes['catchall'] ??= z.never()
+    if (def.type === 'record' || 'catchall' in changes) return refusingProto(copySchema(schema, changes))
+    if (def.type === 'object') changes['catchall'] = z.never()
     return Object.keys(changes).length === 0 ? schema : copySchema(schema, changes)
   })
   return map
+}
+
+/** Changes a copy of a schema that takes any key. zod would drop `__proto__`, which cannot be stored. */
+function refusingProto(schema: Schema): Schema {
+  const run = schema._zod.run.bind(schema._zod)
+  schema._zod.run = (payload, context) => {
+    const input: unknown = payload.value
+    if (typeof input !== 'object' || input === null || !Object.hasOwn(input, '__proto__'))
+      return run(payload, context)
+    payload.issues.push({ code: 'custom', message: "'__proto__' is not allowed as a property name", input })
+    return payload
+  }
+  return schema
 }
 
 const constants = new WeakSet<Schema>()

@@ -36,6 +36,10 @@ for (const [name, [around, wrap]] of Object.entries(containers))
     t.throws(() => reread(around(first), ann, withComputed), invalid, 'a computed default is not filled in')
     t.throws(() => reread(withDefault, ann, around(first)), invalid, 'an older leader drops no field')
     t.throws(() => reread(around(first), wrap({ name: 'Ann', nmae: 1 })), invalid)
+    for (const open of [z.record(z.string(), z.int()), z.looseObject({})]) {
+      t.same(reread(around(open), wrap({ a: 1 })), wrap({ a: 1 }))
+      t.throws(() => reread(around(open), wrap({ ['__proto__']: 1 })), invalid, 'no key is dropped')
+    }
     const stored = encodeValue('t', 'k', withComputed, ann)
     t.same(decodeValue('t', 'k', withComputed, stored), decodeValue('t', 'k', withComputed, stored))
     for (const converting of [
