@@ -41,11 +41,12 @@ export class TableView implements ShardTableWriter {
 
   set(key: string, value: unknown): void {
     const { name, value: schema } = this.#table
-    this.#transaction.write(this.#rowOf(key), encodeValue(name, key, schema, value))
+    if (this.#transaction.takesWrite())
+      this.#transaction.write(this.#rowOf(key), encodeValue(name, key, schema, value))
   }
 
   delete(key: string): void {
-    this.#transaction.write(this.#rowOf(key), undefined)
+    if (this.#transaction.takesWrite()) this.#transaction.write(this.#rowOf(key), undefined)
   }
 
   range(range: ShardRange = {}): Promise<[string, unknown][]> {

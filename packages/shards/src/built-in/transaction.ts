@@ -50,10 +50,14 @@ export class Transaction {
     return this.overlay.get(row)
   }
 
-  write(row: string, value: Uint8Array | undefined): void {
+  /** Ask before the row is validated, which can throw too. */
+  takesWrite(): boolean {
     this.#throwIfTimedOut()
     if (this.state === 'returned') this.#reportLate()
-    if (this.state !== 'open') return
+    return this.state === 'open'
+  }
+
+  write(row: string, value: Uint8Array | undefined): void {
     if (this.#maxBytes === 0) throw new TypeError('a query cannot write; declare it with shardCommand')
     this.overlay.set(row, value)
     if (this.overlay.bytes > this.#maxBytes) throw tooLarge(this.#maxBytes)

@@ -143,6 +143,16 @@ t.test('a callback that outlives the error of its command writes nothing, and en
   )
 })
 
+t.test('an invalid write after its command has returned ends no process', async (t) => {
+  let callback: Promise<void> | undefined
+  const returning: typeof script = ({ counts: table }) => {
+    callback = sleep(1).then(() => table.set('stray', 'no number' as never))
+  }
+  await Promise.all([run(returning), sleep(100)])
+  await t.resolves(callback!)
+  t.match(service.warnings.at(-1)!.message, /run uses tx after it has returned/)
+})
+
 t.test('a command that has timed out is stopped by its tx', async (t) => {
   let rounds = 0
   const endless: typeof script = async (tx) => {
