@@ -278,7 +278,6 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'server',
     'client',
     'built-in',
-    'serve-and-connect.ts',
     'conformance',
     'index.ts',
   ],

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { controller } from '@quorate/controller'
-import { connectShards, type ConnectShardsOptions } from '@quorate/shards'
+import { connectDefinition, connectShards, type ConnectShardsOptions } from '@quorate/shards'
 import { openStore } from '@quorate/store'
 import { Process } from '@quorate/testkit'
 import { tcp } from '@quorate/transport-tcp'
@@ -52,7 +52,7 @@ export async function startShard(
     transport: { ...transport, connect: (address, how) => transport.connect(direct.get(address)!, how) },
   }
   const plain = stack.use(connectShards(options))
-  const typed = shards === undefined ? undefined : stack.use(connectShards(valuesIn(shards), options))
+  const typed = shards === undefined ? undefined : stack.use(connectDefinition(valuesIn(shards), options))
   const shard = { topicName: 'values', partitionId: 0 }
   return (load) => {
     const text = randomBytes(load.valueBytes / 2).toString('hex')

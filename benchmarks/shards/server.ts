@@ -1,7 +1,7 @@
 /** A process that serves shards from a definition, or on the example's storage. */
 import { controller } from '@quorate/controller'
 import { change, Documents, query } from '@quorate/example-sharded-documents/documents'
-import { serveShards } from '@quorate/shards'
+import { serveDefinition, serveShards } from '@quorate/shards'
 import { openStore } from '@quorate/store'
 import { readTask, serve } from '@quorate/testkit'
 import { valuesIn } from './definition.ts'
@@ -22,6 +22,6 @@ const server = await (shards === undefined
   ? Documents.open(task.path).then((storage) =>
       serveShards({ ...task, store, change, query, storage, failed: storage.failed }),
     )
-  : serveShards(valuesIn(shards), { ...task, store }))
+  : serveDefinition(valuesIn(shards), { ...task, store }))
 await server.broker.ready()
 serve({})

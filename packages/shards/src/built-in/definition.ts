@@ -135,7 +135,7 @@ const definitionCheck = onlyFields({
 })
 
 /**
- * Defines a sharded service, for `serveShards` and `connectShards`. A key's shard is the CRC-32 of its UTF-8 bytes, modulo `shards`.
+ * Defines a sharded service, for `serveDefinition` and `connectDefinition`. A key's shard is the CRC-32 of its UTF-8 bytes, modulo `shards`.
  *
  * @throws TypeError
  */
@@ -177,8 +177,10 @@ export function defineShards<
   })
 }
 
-export function isDefinition(given: unknown): given is ShardDefinition {
-  return (given as Partial<ShardDefinition> | undefined)?.kind === 'shard definition'
+/** @throws TypeError */
+export function checkDefinition(caller: string, given: unknown): void {
+  if ((given as Partial<ShardDefinition> | undefined)?.kind !== 'shard definition')
+    throw new TypeError(`${caller}: the first argument must be a result of defineShards`)
 }
 
 /** Stored data depends on this rule. */

@@ -9,19 +9,21 @@ import type { Response } from '../leader/request-queue.ts'
 import type { Shard } from '../leader/shard.ts'
 import { executeApi, queryApi, type QueryRequest, roomApi } from '../protocol/command-apis.ts'
 import { clientHandler, type ClientPorts, ledShard, RpcCaller } from '../server/client-handlers.ts'
+import { openDisk } from '../server/disk.ts'
 import type { Extension, Host } from '../server/extension.ts'
 import type { ServeShardsOptions } from '../server/options.ts'
+import { serveOn, type ShardService } from '../server/serve-shards.ts'
 import { CheckedRows } from './checked-rows.ts'
 import { Cleaner } from './cleaner.ts'
 import { type Database, openDatabase } from './database.ts'
-import { type ShardDefinition, shardOf } from './definition.ts'
+import { checkDefinition, type ShardDefinition, shardOf } from './definition.ts'
 import { Executor } from './executor.ts'
 import { revision } from './format.ts'
 import { LowReplicas } from './low-replicas.ts'
 import { OwnRoom } from './own-room.ts'
 import { TableStorage } from './table-storage.ts'
 
-/** Options of `serveShards` with a definition: those of {@link ServeShardsOptions}, without the six for a storage of your own. */
+/** Options of {@link serveDefinition}: those of {@link ServeShardsOptions}, without the six for a storage of your own. */
 export interface ServeDefinitionOptions<D extends Controller = Controller> extends Omit<
   ServeShardsOptions<never, never, D>,
   'change' | 'failed' | 'maxRevision' | 'path' | 'query' | 'revision' | 'storage'
@@ -45,7 +47,24 @@ const optionsCheck = fields({
   revision: absent,
   storage: absent,
 })
-const refused = z.never({ error: 'the server has a definition; pass it to connectShards too' })
+const refused = z.never({ error: 'the server has a definition; use connectDefinition' })
+
+/**
+ * Starts a server for a definition, which keeps its replicas in a LevelDB under `path`. It verifies every file first, and then registers
+ * in the background; `broker.ready()` waits for that. After a failed write or a damaged read it hands over its shards, and resolves
+ * `broker.failed`; exit then, and start it again.
+ *
+ * @throws TypeError for invalid options; SHARD_LOCKED, SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED, SHARD_REVISION_UNSUPPORTED,
+ *   BROKER_STORAGE_MISMATCH, TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID
+ */
+export async function serveDefinition<D extends Controller = Controller>(
+  definition: ShardDefinition,
+  options: ServeDefinitionOptions<D>,
+): Promise<ShardService> {
+  checkDefinition('serveDefinition', definition)
+  const extended = withDefinition(definition, options)
+  return serveOn(extended.options, openDisk, {}, extended.extension)
+}
 
 /** The arguments of `serveOn` for a definition. @throws TypeError */
 export function withDefinition<D extends Controller>(
@@ -53,7 +72,7 @@ export function withDefinition<D extends Controller>(
   given: ServeDefinitionOptions<D>,
   databaseAt: (path: string, host: Host) => Promise<Database> = openDatabase,
 ): { readonly options: ServeShardsOptions<unknown, unknown, D>; readonly extension: Extension } {
-  const { minFreeBytes } = checkedOptions('serveShards', optionsCheck, given)
+  const { minFreeBytes } = checkedOptions('serveDefinition', optionsCheck, given)
   const { minFreeBytes: _minFreeBytes, ...others } = given
   const storage = new TableStorage()
   const open: Extension['open'] = async (host) => {

@@ -5,7 +5,7 @@ import { type ConnectShardsOptions, openClient, packInput, unpackResult } from '
 import type { ShardName } from '../client/routes.ts'
 import { ShardError } from '../errors.ts'
 import { executeApi, queryApi } from '../protocol/command-apis.ts'
-import { type ShardDefinition, shardOf, type ShardProcedure } from './definition.ts'
+import { checkDefinition, type ShardDefinition, shardOf, type ShardProcedure } from './definition.ts'
 import { type Outcome, outcomes } from './format.ts'
 import { checkKey } from './table-view.ts'
 
@@ -62,12 +62,17 @@ type Call = (name: string, target: unknown, input: unknown, options?: ShardCallO
 /** A floor that has refused this many new deadlines moves faster than any clock. */
 const maxDeadlines = 3
 
-/** @throws TypeError for invalid options */
-export function connectDefinition(
-  definition: ShardDefinition,
+/**
+ * Creates a typed client of the servers that `serveDefinition` has started. It connects on the first call.
+ *
+ * @throws TypeError for invalid options
+ */
+export function connectDefinition<Definition extends ShardDefinition>(
+  definition: Definition,
   options: ConnectShardsOptions,
-): TypedShardClient {
-  const { client, calls, clock, random, timeoutMs, inputBytes } = openClient(options)
+): TypedShardClient<Definition> {
+  checkDefinition('connectDefinition', definition)
+  const { client, calls, clock, random, timeoutMs, inputBytes } = openClient('connectDefinition', options)
   const { name: topicName, numPartitions: shards } = definition.topic
   const clientId = randomId(random)
   /** Consecutive calls of a shard share a row of receipts. `behindMs` is how far this clock is behind that shard's. */

@@ -30,7 +30,7 @@ import { Calls, type ShardCallOptions } from './calls.ts'
 import { Routes, type ShardName } from './routes.ts'
 import { Servers } from './servers.ts'
 
-/** Options of {@link connectShards}. */
+/** Options of {@link connectShards} and `connectDefinition`. */
 export interface ConnectShardsOptions {
   /** The addresses of some shard servers. They name the leaders, which the client must also reach. */
   readonly servers: readonly Address[]
@@ -116,6 +116,18 @@ const optionsCheck = onlyFields({
 })
 const nameCheck = fields({ topicName: text(249), partitionId: integer(0) })
 
+/**
+ * Creates a client of the servers that `serveShards` has started. It connects on the first call. The type arguments are those of the
+ * servers' `ShardStorage`.
+ *
+ * @throws TypeError for invalid options
+ */
+export function connectShards<Change = unknown, Result = unknown, Query = unknown, Answer = unknown>(
+  options: ConnectShardsOptions,
+): ShardClient<Change, Result, Query, Answer> {
+  return openClient('connectShards', options).client as ShardClient<Change, Result, Query, Answer>
+}
+
 /** A client, with the parts that a typed one is built on. */
 interface OpenedClient extends BackupPorts {
   readonly client: ShardClient
@@ -123,7 +135,7 @@ interface OpenedClient extends BackupPorts {
 }
 
 /** @throws TypeError for invalid options */
-export function openClient(options: ConnectShardsOptions): OpenedClient {
+export function openClient(caller: string, options: ConnectShardsOptions): OpenedClient {
   const {
     servers: given,
     clusterId,
@@ -133,7 +145,7 @@ export function openClient(options: ConnectShardsOptions): OpenedClient {
     random,
     logger,
     ...rest
-  } = checkedOptions('connectShards', optionsCheck, options)
+  } = checkedOptions(caller, optionsCheck, options)
   const transport = rest.transport ?? tcp({ clock, logger })
   const { inputBytes, pieceBytes } = limitsOf(transport)
   const connections = new Connections({

@@ -117,11 +117,11 @@ export interface ParsedOptions extends Checked<typeof optionsCheck> {
 }
 
 /** @throws TypeError that names every invalid field */
-export function parseOptions(options: object): ParsedOptions {
-  const own = checkedOptions('serveShards', optionsCheck, options)
+export function parseOptions(caller: string, options: object): ParsedOptions {
+  const own = checkedOptions(caller, optionsCheck, options)
   if (own.advertised === undefined && ['0.0.0.0', '::'].includes(endPointOfAddress(own.listen).host))
     throw new TypeError(
-      'serveShards: invalid options: listen has a wildcard, so advertised must give the address of this server',
+      `${caller}: invalid options: listen has a wildcard, so advertised must give the address of this server`,
     )
   const others = Object.entries(options).filter(([name]) => !(name in ownChecks))
   return { ...own, others: Object.fromEntries(others) as ParsedOptions['others'] }

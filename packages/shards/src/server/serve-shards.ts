@@ -17,7 +17,7 @@ import { StorageCalls, storageFailed } from '../replica/storage-calls.ts'
 import { Places } from '../replica/transfers.ts'
 import { Assignments } from './assignments.ts'
 import { clientHandlers } from './client-handlers.ts'
-import type { Disk } from './disk.ts'
+import { type Disk, openDisk } from './disk.ts'
 import type { Extension } from './extension.ts'
 import { LocalShards } from './local-shards.ts'
 import { parseOptions, type ServeShardsOptions } from './options.ts'
@@ -45,6 +45,22 @@ export interface ShardService extends AsyncDisposable {
 /** The limit on waiting bytes refuses clients long before it, so that they cannot crowd out the leaders of other servers. */
 const maxInFlightRequests = 1_000_000
 
+/**
+ * Starts a server that replicates every partition that the controller assigns to it, as a state machine on `storage`. It registers
+ * in the background; `broker.ready()` waits for that.
+ *
+ * Writes and reads are linearizable. A write is acknowledged once every replica of the ISR has stored it, and the ISR has
+ * `min.insync.replicas`. It checks the label and every stored version before it registers or removes anything.
+ *
+ * @throws TypeError for invalid options; SHARD_LOCKED, SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED, SHARD_REVISION_UNSUPPORTED,
+ *   BROKER_STORAGE_MISMATCH, TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID
+ */
+export function serveShards<Change, Query, D extends Controller = Controller>(
+  options: ServeShardsOptions<Change, Query, D>,
+): Promise<ShardService> {
+  return serveOn(options, openDisk)
+}
+
 /** Starts a server. Its disk is a port, and a simulation passes smaller limits. */
 export async function serveOn<Change, Query, D extends Controller = Controller>(
   given: ServeShardsOptions<Change, Query, D>,
@@ -52,7 +68,8 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
   smallerLimits: Partial<Limits> = {},
   extension?: Extension,
 ): Promise<ShardService> {
-  const options = { ...parseOptions(given), ...(extension && { revision: extension.revision }) }
+  const caller = extension === undefined ? 'serveShards' : 'serveDefinition'
+  const options = { ...parseOptions(caller, given), ...(extension && { revision: extension.revision }) }
   const {
     others,
     clock,

@@ -4,9 +4,9 @@ import { Refusal, refuse } from '@quorate/store'
 import t from 'tap'
 import { z } from 'zod'
 import {
-  connectShards,
+  connectDefinition,
   defineShards,
-  serveShards,
+  serveDefinition,
   shardCommand,
   ShardError,
   shardQuery,
@@ -254,9 +254,11 @@ t.test('a mistake in a definition or in the options is a TypeError', async (t) =
     [() => defineShards({ ...base, tables: {} } as never), /tables/],
     [() => defineShards({ ...base, queries: commands as never }), /shardQuery/],
     [() => defineShards({ ...base, commands: { ...commands, twin } }), /two tables/],
-    [() => connectShards(counters, undefined as never), /connectShards/],
-    [() => serveShards(counters, { storage: {} } as never), /storage must be absent/],
-    [() => serveShards(counters, { minFreeBytes: '1 GB' } as never), /minFreeBytes/],
+    [() => connectDefinition(counters, undefined as never), /connectDefinition/],
+    [() => connectDefinition(base as never, { servers: ['unused:1'] }), /defineShards/],
+    [() => serveDefinition(base as never, {} as never), /defineShards/],
+    [() => serveDefinition(counters, { storage: {} } as never), /storage must be absent/],
+    [() => serveDefinition(counters, { minFreeBytes: '1 GB' } as never), /minFreeBytes/],
   ]
   for (const [make, message] of mistakes) await t.rejects(async () => make(), { name: 'TypeError', message })
 })

@@ -6,7 +6,7 @@ import { z } from 'zod'
 import { type Database, openDatabase } from '../../src/built-in/database.ts'
 import { withDefinition } from '../../src/built-in/serve-definition.ts'
 import {
-  connectShards,
+  connectDefinition,
   type ConnectShardsOptions,
   defineShards,
   type ServeShardsOptions,
@@ -98,7 +98,7 @@ export class Service extends Cluster {
     more: Partial<ConnectShardsOptions> = {},
   ) {
     const servers = [...this.servers.keys()].map((id) => `server-${id}:1`)
-    const client = connectShards(definition, {
+    const client = connectDefinition(definition, {
       servers,
       transport: this.network.transport('client'),
       ...more,

@@ -2,6 +2,7 @@ import { type Refusal, refuse } from '@quorate/store'
 import t from 'tap'
 import { z } from 'zod'
 import {
+  connectDefinition,
   connectShards,
   defineShards,
   type ShardClient,
@@ -25,22 +26,24 @@ const age = shardQuery({ users }, {}, (tx, _, { key }) => {
   return tx.users.get(key)?.age
 })
 
-t.test('a client has the types of its definition, and one without has those of 0.12', async (t) => {
+t.test('a client has the types of its definition', async (t) => {
   const options = { servers: ['unused:1'] }
   const definition = defineShards({ name: 'users', shards: 2, commands: { rename }, queries: { age } })
-  await using client = connectShards(definition, options)
+  await using client = connectDefinition(definition, options)
   type Result<Call extends (...all: never[]) => unknown> = Awaited<ReturnType<Call>>
   true satisfies Same<Result<typeof client.execute.rename>, number>
   true satisfies Same<Result<typeof client.attempt.rename>, number | Refusal<'same', { name: string }>>
   true satisfies Same<Result<typeof client.read.age>, number | undefined>
-  true satisfies Same<ReturnType<typeof connectShards<string>>['close'], ShardClient['close']>
-  true satisfies Same<ReturnType<typeof connectShards>, ShardClient>
   await client.close()
   // @ts-expect-error the input is required
   await t.rejects(client.execute.rename('ann'), { code: 'SHARD_CLOSED' })
   // @ts-expect-error a command needs a key
   await t.rejects(client.execute.rename({ shard: 0 }, { name: 'Ann' }), TypeError)
-  const [plain] = [options].map(connectShards)
-  t.ok('write' in plain!)
-  await plain!.close()
+})
+
+t.test('connectShards has one signature, so a wrapper of 0.12 compiles', async (t) => {
+  const wrapper: typeof connectShards = (options) => connectShards({ ...options, timeoutMs: 5 })
+  await using plain = wrapper<string>({ servers: ['unused:1'] })
+  true satisfies Same<typeof plain, ShardClient<string>>
+  t.ok('write' in plain)
 })

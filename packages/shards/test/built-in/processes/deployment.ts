@@ -5,7 +5,7 @@ import { freeAddress } from '@quorate/base/testing'
 import { controller } from '@quorate/controller'
 import { openStore } from '@quorate/store'
 import { Process, until } from '@quorate/testkit'
-import { connectShards } from '../../../src/index.ts'
+import { connectDefinition } from '../../../src/index.ts'
 import { service } from './definition.ts'
 import type { operations, Task } from './server.ts'
 
@@ -25,7 +25,7 @@ export async function deploy(root: string, stack: AsyncDisposableStack, minFreeB
   await Promise.all(ids.map((id) => servers.get(id)!.start()))
   await voter.execute.createTopics({ topics: [service.topic] })
   const client = stack.use(
-    connectShards(service, { servers: ids.map((id) => servers.get(id)!.task!.listen) }),
+    connectDefinition(service, { servers: ids.map((id) => servers.get(id)!.task!.listen) }),
   )
   const partitions = () => [...voter.image.partitions]
   const healed = () => until(() => partitions().every(({ isr }) => isr.length === 3), { timeoutMs: 120_000 })

@@ -3,7 +3,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { controller } from '@quorate/controller'
 import { openStore } from '@quorate/store'
 import { readTask, serve } from '@quorate/testkit'
-import { serveShards } from '../../../src/index.ts'
+import { serveDefinition } from '../../../src/index.ts'
 import { service } from './definition.ts'
 
 export interface Task {
@@ -16,7 +16,7 @@ export interface Task {
 
 const { peers, ...task } = readTask() as Task
 const store = await openStore(controller, { peers })
-const server = await serveShards(service, { ...task, store })
+const server = await serveDefinition(service, { ...task, store })
 void server.broker.failed.then((error) => {
   console.error(error)
   process.exit(1)

@@ -6,7 +6,7 @@ import { z } from 'zod'
 import { shardOf } from '../../../src/built-in/definition.ts'
 import { type Effect, encodeEffects, encodeHead, headRow } from '../../../src/built-in/format.ts'
 import {
-  connectShards,
+  connectDefinition,
   type ConnectShardsOptions,
   defineShards,
   type ShardClient,
@@ -53,7 +53,7 @@ export function connectLists(
   random: SeededRandom,
   refusalShare: () => number,
 ): Omit<ShardClient<string, number, null, string[]>, 'shardCount'> {
-  const client = connectShards(lists, options)
+  const client = connectDefinition(lists, options)
   return {
     ...client,
     write: ({ partitionId }, mark, how) =>
