@@ -205,7 +205,7 @@ export class Clients {
     const code = errorCode(error) ?? ''
     trace?.(`${name} fails with ${code}: ${String(error)}`)
     const isAborted = (error as Error).name === 'AbortError'
-    const isOvertaken = code === 'SHARD_NOT_EMPTY' && this.historyOf(shard).isContested
+    const isOvertaken = code === 'SHARD_NOT_EMPTY' && this.historyOf(shard).isContested(hasTables)
     const isDeleted = code === 'SHARD_NOT_FOUND' && names[shard]!.topicName === passingTopic
     const isExpected = expected[kind].test(code) || (hasTables && expectedOfCommands.test(code))
     if (!isExpected && !isAborted && !isDeleted && !isOvertaken)

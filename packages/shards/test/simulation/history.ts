@@ -47,9 +47,15 @@ export class History {
     this.#orphans.push(mark)
   }
 
-  /** Whether more than one write or import has begun. */
-  get isContested(): boolean {
-    return this.#operations.filter(({ marks }) => marks.length > 0).length > 1
+  /**
+   * Whether more than one operation has begun that may write.
+   *
+   * @param hasTables - a read may then be a command, whose repeat stores a receipt
+   */
+  isContested(hasTables: boolean): boolean {
+    const mayWrite = ({ marks, name }: Operation) =>
+      marks.length > 0 || (hasTables && name.startsWith('read'))
+    return this.#operations.filter(mayWrite).length > 1
   }
 
   /** Stands in for the final list of a deleted shard. */
