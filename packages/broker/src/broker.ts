@@ -12,9 +12,8 @@ import { RepeatedRequest } from './repeated-request.ts'
 import { type SuspendOptions, Suspensions } from './isr/suspensions.ts'
 import { Displacement } from './lifecycle/displacement.ts'
 import { LifecycleDriver, storeFailed } from './lifecycle/lifecycle-driver.ts'
-import type { BrokerStateName } from './lifecycle/lifecycle.ts'
+import type { BrokerStateName } from './lifecycle/lifecycle-state.ts'
 import { isHeartbeatWanted } from './lifecycle/heartbeat-wanted.ts'
-import { ReaderProgress } from './lifecycle/reader-progress.ts'
 import type { Registration } from './lifecycle/registration.ts'
 import { Gauges } from './observing/gauges.ts'
 import { type BrokerOptions, type ParsedBrokerOptions, parseBrokerOptions } from './options.ts'
@@ -61,7 +60,6 @@ export class ClusterBroker implements Broker {
   /** Undefined without the application's publishers. */
   readonly #ahead: CurrentPartitions | undefined
   readonly #options: ParsedBrokerOptions
-  readonly #progress: ReaderProgress
   readonly #displacement: Displacement
   readonly #suspensions: Suspensions | undefined
   /** Reports suspensions beside the readers, because a publisher may wait for one. */
@@ -90,7 +88,6 @@ export class ClusterBroker implements Broker {
     this.#gauges = new Gauges(options.metrics, logger)
     this.#options = options
     this.#shards = shards
-    this.#progress = this.#readerProgress()
     this.#displacement = new Displacement(id, incarnationId, clock)
     this.#driver = new LifecycleDriver({
       registration: {
@@ -116,10 +113,11 @@ export class ClusterBroker implements Broker {
       clock,
       random,
       logger,
-      readOffset: () => this.#progress.offset,
-      caughtUp: (offset) => this.#progress.caughtUp(offset, this.state),
-      wantsFence: (sessionTimeoutMs) => this.#progress.wantsFence(sessionTimeoutMs),
-      onUnanswered: () => this.#progress.excuseLag(),
+      reached: (offset) => this.#following!.reached(offset),
+      barrier: () => this.#barrier(),
+      toleratesFailures: () =>
+        options.replication === undefined && options.readers.length === 0 && !this.#isRestored,
+      blocksPartitions: (isFailing) => this.#blocksPartitions(isFailing),
       onRegistered: (brokerEpoch) => {
         this.#displacement.firstEpoch = brokerEpoch
         this.#following = store.follow(readers, { readLog: false })
@@ -315,21 +313,12 @@ export class ClusterBroker implements Broker {
     return all.filter((reader) => reader !== undefined)
   }
 
-  #readerProgress(): ReaderProgress {
-    const { id, store, clock, replication, readers } = this.#options
-    return new ReaderProgress({
-      reached: (offset) => this.#following!.reached(offset),
-      barrier: () => this.#barrier(),
-      toleratesFailures: () => replication === undefined && readers.length === 0 && !this.#isRestored,
-      blocksPartitions: (isFailing) => {
-        if (store.image.partitions.rows.leaderships(id) === 0) return false
-        // All brokers of a large cluster are slow to open their logs, and would pass the leaderships around.
-        const mayHang = replication === undefined || this.#options.publishers.length > 0
-        return isFailing || (mayHang && hasSuccessor(store.image, id))
-      },
-      clock,
-      logger: this.#logger,
-    })
+  #blocksPartitions(isFailing: boolean): boolean {
+    const { id, store, replication, publishers } = this.#options
+    if (store.image.partitions.rows.leaderships(id) === 0) return false
+    // All brokers of a large cluster are slow to open their logs, and would pass the leaderships around.
+    const mayHang = replication === undefined || publishers.length > 0
+    return isFailing || (mayHang && hasSuccessor(store.image, id))
   }
 
   async #barrier(): Promise<number> {
@@ -385,7 +374,7 @@ export class ClusterBroker implements Broker {
 
   /** Every reader has received `change`. */
   #wasRead(change: Change<Controller>): void {
-    this.#progress.advance(change.offset)
+    this.#driver.readersAdvanced(change.offset)
     this.#gauges.set('broker_metadata_offset', change.offset)
     const led = this.#displacement.isIn(change.image) ? 0 : this.#partitions.led
     this.#gauges.set('broker_led_partitions', led)
@@ -399,7 +388,6 @@ export class ClusterBroker implements Broker {
     const reason = (this.#error ??= given)
     if (reason !== undefined) this.#logger.error({ err: reason }, 'broker stopped after an error')
     this.#stopping.abort()
-    this.#progress.close()
     this.#reports.close()
     this.#suspensions?.close()
     await Promise.all([this.#following?.close(), this.#inSyncSets.close(), this.#shards?.close()])

@@ -1,154 +1,25 @@
-import { assertInvariant, InvariantError } from '@quorate/base'
-import type { Offset } from '@quorate/base'
-
-/**
- * The state of a broker. All but `fenced` are Kafka's `BrokerState`. Clients are served in `running`, and in
- * `pending-controlled-shutdown` if the broker was running before.
- *
- * | state | meaning | next |
- * |---|---|---|
- * | `not-running` | not started, or stopped | `starting` |
- * | `starting` | registers, then catches up to its registration | `recovery`, `pending-controlled-shutdown` |
- * | `recovery` | asks to be unfenced | `running`, `pending-controlled-shutdown` |
- * | `running` | unfenced; may lead partitions | `fenced`, `pending-controlled-shutdown` |
- * | `fenced` | fenced by the controller or by an expired session; asks to be unfenced | `running`, `pending-controlled-shutdown` |
- * | `pending-controlled-shutdown` | waits for its leaderships to move | `shutting-down` |
- * | `shutting-down` | releases its resources | `not-running` |
- *
- * A broker whose registration the controller does not know returns to `starting`, unless it is stopping. A failure or an
- * immediate close leads to `shutting-down` from any state.
- */
-export type BrokerStateName =
-  | 'not-running'
-  | 'starting'
-  | 'recovery'
-  | 'running'
-  | 'fenced'
-  | 'pending-controlled-shutdown'
-  | 'shutting-down'
-
-/** The whole state of the life cycle, as plain data. */
-export interface LifecycleState {
-  readonly name: BrokerStateName
-  /** Tells the `not-running` before the start from the one after the end. */
-  readonly started: boolean
-  /** Names the registration. `undefined` until registered, and after the controller lost it. */
-  readonly brokerEpoch: number | undefined
-  /** The offset that the readers must reach next: the registration, or the metadata's end when the broker was unfenced. */
-  readonly awaitedOffset: Offset | undefined
-  /** The request in flight. */
-  readonly inFlight: LifecycleRequest | undefined
-  /** The next heartbeat is sent without a delay. */
-  readonly isHeartbeatDue: boolean
-  /** Requests that failed since the last heartbeat that was answered; sets the back-off. */
-  readonly failures: number
-  /** The last request was sent before its backoff had ended. */
-  readonly hasCutBackoff: boolean
-  /** How often the controller has answered that leaderships are still moving. */
-  readonly shutDownRefusals: number
-  /** A heartbeat was answered within the session timeout. */
-  readonly hasSession: boolean
-  /** The broker is unfenced and caught up. It stays so during a controlled shutdown. */
-  readonly isLetIn: boolean
-}
-
-/** What happened to a broker. */
-export type LifecycleEvent =
-  /** The broker was opened. */
-  | { readonly type: 'start' }
-  /** The controller accepted the registration, which is among the first `metadataOffset` records. */
-  | { readonly type: 'registered'; readonly brokerEpoch: number; readonly metadataOffset: Offset }
-  /** Every reader has processed the first `offset` records. */
-  | { readonly type: 'caught-up'; readonly offset: Offset }
-  /** The controller is waiting for this broker's next heartbeat. */
-  | { readonly type: 'heartbeat-wanted' }
-  /** The controller answered a heartbeat. */
-  | HeartbeatAnswer
-  /** The controller says that no registration has this broker's epoch: STALE_BROKER_EPOCH. */
-  | { readonly type: 'registration-unknown' }
-  /** The request in flight failed with a retriable error. */
-  | { readonly type: 'request-failed' }
-  /** No heartbeat was answered for the time of a session. */
-  | { readonly type: 'session-expired' }
-  /** Too few controllers are running for a quorum. */
-  | { readonly type: 'controllers-gone' }
-  /** The time of the last `wait` effect is over. */
-  | { readonly type: 'wait-over' }
-  /** A graceful stop was asked for. */
-  | { readonly type: 'controlled-shutdown' }
-  /** An error, a timeout or an immediate close. */
-  | { readonly type: 'stop'; readonly error?: Error }
-  /** Everything the broker had opened is closed. */
-  | { readonly type: 'stopped' }
-
-/** What the controller says about a registered broker. */
-interface HeartbeatAnswer {
-  readonly type: 'heartbeat-answered'
-  readonly isFenced: boolean
-  /** The broker leads no partition, and the other brokers have seen that. */
-  readonly shouldShutDown: boolean
-  /** The local metadata offset when the response arrived. It can lag behind the response, so the catch-up confirms it. */
-  readonly metadataOffset: Offset
-}
-
-/** Sends the registration. */
-interface RegisterEffect {
-  readonly type: 'register'
-}
-
-/** Sends a heartbeat with the readers' current offset. */
-export interface HeartbeatEffect {
-  readonly type: 'heartbeat'
-  readonly brokerEpoch: number
-  readonly wantShutDown: boolean
-}
-
-type LifecycleRequest = RegisterEffect | HeartbeatEffect
-
-/** What must be done because of an event, in this order. */
-export type LifecycleEffect =
-  | LifecycleRequest
-  /** Deliver `caught-up` when every reader has processed the first `offset` records. */
-  | { readonly type: 'catch-up'; readonly offset: Offset }
-  /** Deliver `wait-over` after a delay. Replaces an earlier wait. */
-  | WaitEffect
-  /** Cancel the current wait. */
-  | { readonly type: 'cancel-wait' }
-  /** Start the timeout of the first registration or of the controlled shutdown. */
-  | { readonly type: 'start-deadline'; readonly deadline: LifecycleDeadline }
-  | { readonly type: 'cancel-deadline'; readonly deadline: LifecycleDeadline }
-  /** Cancel all timers, ignore the request in flight, and close. */
-  | { readonly type: 'stop'; readonly error?: Error }
-
-/** The reason for a delay, and the attempts so far. The driver chooses its length. */
-export type WaitEffect =
-  | { readonly type: 'wait'; readonly for: 'next-heartbeat' }
-  | { readonly type: 'wait'; readonly for: 'leaders-to-move'; readonly refusals: number }
-  | { readonly type: 'wait'; readonly for: 'retry'; readonly failures: number }
-
-/** A limit for something that may take many requests. */
-export type LifecycleDeadline = 'initial-registration' | 'controlled-shutdown'
-
-/** Result of {@link step}. */
-export interface LifecycleStep {
-  readonly state: LifecycleState
-  readonly effects: readonly LifecycleEffect[]
-}
-
-/** The state of a broker that was never started. */
-export const initialLifecycleState: LifecycleState = {
-  name: 'not-running',
-  started: false,
-  brokerEpoch: undefined,
-  awaitedOffset: undefined,
-  inFlight: undefined,
-  isHeartbeatDue: false,
-  failures: 0,
-  hasCutBackoff: false,
-  shutDownRefusals: 0,
-  hasSession: false,
-  isLetIn: false,
-}
+import { assertInvariant, InvariantError, type Offset } from '@quorate/base'
+import {
+  begin,
+  type CatchUp,
+  type CatchUps,
+  confirm,
+  end,
+  endTolerated,
+  excuseLag,
+  givenUp,
+  review,
+  type Situation,
+} from './catch-ups.ts'
+import type {
+  HeartbeatAnswer,
+  HeartbeatEffect,
+  LifecycleEffect,
+  LifecycleEvent,
+  LifecycleRequest,
+  LifecycleState,
+  LifecycleStep,
+} from './lifecycle-state.ts'
 
 /**
  * The life cycle's transition function (Kafka's `BrokerLifecycleManager`). Pure: no clock, randomness or I/O.
@@ -158,11 +29,11 @@ export const initialLifecycleState: LifecycleState = {
  *
  * @throws InvariantError for an event that is impossible in this state, such as a response without a request
  */
-export function step(state: LifecycleState, event: LifecycleEvent): LifecycleStep {
+export function step(state: LifecycleState, event: LifecycleEvent & Situation): LifecycleStep {
   if (state.name === 'not-running') {
     if (state.started) return { state, effects: [] }
     assertInvariant(event.type === 'start', `a broker starts before '${event.type}' happens to it`)
-    return start(state)
+    return start(state, event)
   }
   if (state.name === 'shutting-down') {
     return { state: event.type === 'stopped' ? { ...state, name: 'not-running' } : state, effects: [] }
@@ -172,71 +43,104 @@ export function step(state: LifecycleState, event: LifecycleEvent): LifecycleSte
     case 'stopped':
       throw new InvariantError(`'${event.type}' does not happen to a broker that is ${state.name}`)
     case 'registered':
-      return registered(state, event.brokerEpoch, event.metadataOffset)
+      return registered(state, event.brokerEpoch, event.metadataOffset, event)
+    case 'image-confirmed':
+      return imageConfirmed(state, confirm(state.catchUps, event.lastId, event.offset), event)
+    case 'readers-advanced':
+      return progressed(state, endTolerated({ ...state.catchUps, readOffset: event.offset }, event), event)
     case 'caught-up':
-      return caughtUp(state, event.offset)
+      return progressed(state, end(state.catchUps, event.id, event.nowMs), event)
     case 'heartbeat-wanted':
-      return state.brokerEpoch === undefined ? { state, effects: [] } : heartbeatWanted(state)
+      return state.brokerEpoch === undefined ? { state, effects: [] } : heartbeatWanted(state, event)
     case 'heartbeat-answered':
       return heartbeatAnswered(state, event)
     case 'registration-unknown':
-      return registrationUnknown(state)
+      return registrationUnknown(state, event)
     case 'request-failed':
-      assertInvariant(state.inFlight !== undefined, 'only a request that is in flight fails')
-      return backOff(state)
+      return requestFailed(state, event)
     case 'session-expired':
       return sessionExpired(state)
     case 'controllers-gone':
       // No controller can move the leaderships.
       return state.name === 'pending-controlled-shutdown' ? stop(state) : { state, effects: [] }
     case 'wait-over':
-      return send(state)
+      return send(state, event)
     case 'controlled-shutdown':
-      return controlledShutdown(state)
+      return controlledShutdown(state, event)
     case 'stop':
       return stop(state, event.error)
   }
 }
 
-function start(state: LifecycleState): LifecycleStep {
+function start(state: LifecycleState, at: Situation): LifecycleStep {
   return withFirst(
     { type: 'start-deadline', deadline: 'initial-registration' },
-    send({ ...state, name: 'starting', started: true }),
+    send({ ...state, name: 'starting', started: true }, at),
   )
 }
 
-function registered(state: LifecycleState, brokerEpoch: number, metadataOffset: Offset): LifecycleStep {
+function registered(
+  state: LifecycleState,
+  brokerEpoch: number,
+  metadataOffset: Offset,
+  at: Situation,
+): LifecycleStep {
   answeredRequest(state, 'register')
-  const next = { ...state, inFlight: undefined, brokerEpoch, awaitedOffset: metadataOffset }
+  const begun = catchUp({ ...state, inFlight: undefined, brokerEpoch }, 'starting', metadataOffset, at)
   return withFirst(
     { type: 'cancel-deadline', deadline: 'initial-registration' },
-    withFirst({ type: 'catch-up', offset: metadataOffset }, send(next)),
+    andThen(begun, (next) => send(next, at)),
   )
 }
 
-function caughtUp(state: LifecycleState, offset: Offset): LifecycleStep {
-  // An offset from before a fencing or a new registration is obsolete.
-  if (state.awaitedOffset !== offset) return { state, effects: [] }
-  const next = { ...state, awaitedOffset: undefined }
-  if (state.name === 'starting') return sendSoon({ ...next, name: 'recovery' })
+/** @param offset - `undefined` for everything that is committed */
+function catchUp(
+  state: LifecycleState,
+  during: CatchUp['during'],
+  offset: Offset | undefined,
+  at: Situation,
+): LifecycleStep {
+  const catchUps = begin(state.catchUps, during, offset, at.nowMs)
+  const id = catchUps.lastId
+  return withFirst(
+    offset === undefined ? { type: 'confirm-image' } : { type: 'catch-up', id, offset },
+    progressed({ ...state, awaitedId: id }, endTolerated(catchUps, at), at),
+  )
+}
+
+function imageConfirmed(state: LifecycleState, confirmed: CatchUps, at: Situation): LifecycleStep {
+  const effects = confirmed.running.flatMap(({ id, offset }, index): LifecycleEffect[] =>
+    offset === undefined || state.catchUps.running[index]!.offset !== undefined
+      ? []
+      : [{ type: 'catch-up', id, offset }],
+  )
+  return andThen({ state, effects }, () => progressed(state, endTolerated(confirmed, at), at))
+}
+
+/** The broker goes on if the awaited catch-up has ended. One from before a fencing or a new registration is obsolete. */
+function progressed(state: LifecycleState, catchUps: CatchUps, at: Situation): LifecycleStep {
+  if (state.awaitedId === undefined || catchUps.running.some(({ id }) => id === state.awaitedId))
+    return { state: { ...state, catchUps }, effects: [] }
+  const next = { ...state, catchUps, awaitedId: undefined }
+  if (state.name === 'starting') return sendSoon({ ...next, name: 'recovery' }, at)
   return { state: { ...next, name: 'running', isLetIn: true }, effects: [] }
 }
 
-function heartbeatAnswered(state: LifecycleState, answer: HeartbeatAnswer): LifecycleStep {
+function heartbeatAnswered(state: LifecycleState, answer: HeartbeatAnswer & Situation): LifecycleStep {
   const heartbeat = answeredRequest(state, 'heartbeat')
   const next: LifecycleState = { ...state, inFlight: undefined, failures: 0, hasSession: true }
   switch (state.name) {
     case 'starting':
-      return sendNext(next)
+      return sendNext(next, answer)
     case 'recovery':
     case 'fenced':
-      if (answer.isFenced) return sendNext({ ...next, awaitedOffset: undefined })
-      return next.awaitedOffset === undefined ? letIn(next, answer.metadataOffset) : sendNext(next)
+      if (answer.isFenced) return sendNext({ ...next, awaitedId: undefined }, answer)
+      return next.awaitedId === undefined ? letIn(next, state.name, answer) : sendNext(next, answer)
     case 'running':
-      return sendNext(answer.isFenced ? { ...next, name: 'fenced', isLetIn: false } : next)
+      return sendNext(answer.isFenced ? { ...next, name: 'fenced', isLetIn: false } : next, answer)
     case 'pending-controlled-shutdown':
       // The answer to a heartbeat from before the shutdown was asked for says nothing about it.
-      if (!heartbeat.wantShutDown) return send(next)
+      if (!heartbeat.wantShutDown) return send(next, answer)
       if (answer.shouldShutDown) return stop(next)
       return waitForLeadersToMove({ ...next, isLetIn: next.isLetIn && !answer.isFenced })
     case 'not-running':
@@ -245,15 +149,27 @@ function heartbeatAnswered(state: LifecycleState, answer: HeartbeatAnswer): Life
   }
 }
 
-/** The controller has unfenced the broker. It serves once it has caught up to `metadataOffset`. */
-function letIn(state: LifecycleState, metadataOffset: Offset): LifecycleStep {
-  return withFirst(
-    { type: 'catch-up', offset: metadataOffset },
-    sendNext({ ...state, awaitedOffset: metadataOffset }),
-  )
+/**
+ * The controller has unfenced the broker, which serves once it has caught up. A heartbeat can resolve while the image still has the
+ * leaderships from before a fencing, so that takes a barrier. Only a registration's first unfencing can be told from earlier ones, and
+ * seeing it saves an ordinary start the barrier.
+ */
+function letIn(
+  state: LifecycleState,
+  during: CatchUp['during'],
+  answer: HeartbeatAnswer & Situation,
+): LifecycleStep {
+  const offset = state.mayUnfenceFirst && answer.isUnfencedInImage ? answer.metadataOffset : undefined
+  return andThen(catchUp(state, during, offset, answer), (next) => sendNext(next, answer))
 }
 
-function registrationUnknown(state: LifecycleState): LifecycleStep {
+function requestFailed(state: LifecycleState, { nowMs }: Situation): LifecycleStep {
+  assertInvariant(state.inFlight !== undefined, 'only a request that is in flight fails')
+  if (state.inFlight.type === 'register') return backOff(state)
+  return backOff({ ...state, catchUps: excuseLag(state.catchUps, nowMs) })
+}
+
+function registrationUnknown(state: LifecycleState, at: Situation): LifecycleStep {
   answeredRequest(state, 'heartbeat')
   const next: LifecycleState = { ...state, inFlight: undefined }
   // The leaderships went with the registration.
@@ -262,11 +178,11 @@ function registrationUnknown(state: LifecycleState): LifecycleStep {
     ...next,
     name: 'starting',
     brokerEpoch: undefined,
-    awaitedOffset: undefined,
+    awaitedId: undefined,
     isLetIn: false,
   }
   // Only the first retry is immediate, in case the controller keeps losing registrations.
-  return next.failures === 0 ? send({ ...unregistered, failures: 1 }) : backOff(unregistered)
+  return next.failures === 0 ? send({ ...unregistered, failures: 1 }, at) : backOff(unregistered)
 }
 
 /** The controller has reassigned this broker's leaderships by now, or will as soon as one is active. */
@@ -277,7 +193,7 @@ function sessionExpired(state: LifecycleState): LifecycleStep {
       return { state: { ...next, name: 'fenced', isLetIn: false }, effects: [] }
     case 'recovery':
     case 'fenced':
-      return { state: { ...next, awaitedOffset: undefined }, effects: [] }
+      return { state: { ...next, awaitedId: undefined }, effects: [] }
     case 'pending-controlled-shutdown':
       return stop(next)
     case 'starting':
@@ -288,14 +204,14 @@ function sessionExpired(state: LifecycleState): LifecycleStep {
 }
 
 /** A broker that is or may become unfenced asks the controller first. One without a registration or a session stops at once. */
-function controlledShutdown(state: LifecycleState): LifecycleStep {
+function controlledShutdown(state: LifecycleState, at: Situation): LifecycleStep {
   if (state.name === 'pending-controlled-shutdown') return { state, effects: [] }
   const isUncounted = state.brokerEpoch === undefined || (state.name === 'fenced' && !state.hasSession)
   if (isUncounted) return stop(state)
-  const next: LifecycleState = { ...state, name: 'pending-controlled-shutdown', awaitedOffset: undefined }
+  const next: LifecycleState = { ...state, name: 'pending-controlled-shutdown', awaitedId: undefined }
   const deadline = { type: 'start-deadline', deadline: 'controlled-shutdown' } as const
   return next.inFlight === undefined
-    ? withFirst(deadline, withFirst({ type: 'cancel-wait' }, send(next)))
+    ? withFirst(deadline, withFirst({ type: 'cancel-wait' }, send(next, at)))
     : { state: next, effects: [deadline] }
 }
 
@@ -307,41 +223,62 @@ function stop(state: LifecycleState, error?: Error): LifecycleStep {
 }
 
 /** Sends what comes next: the registration if there is none, else a heartbeat. */
-function send(state: LifecycleState): LifecycleStep {
+function send(state: LifecycleState, at: Situation): LifecycleStep {
   assertInvariant(state.inFlight === undefined, 'one request is in flight at a time')
-  const request: LifecycleRequest =
-    state.brokerEpoch === undefined
-      ? { type: 'register' }
-      : {
-          type: 'heartbeat',
-          brokerEpoch: state.brokerEpoch,
-          wantShutDown: state.name === 'pending-controlled-shutdown',
-        }
-  return {
-    state: { ...state, inFlight: request, isHeartbeatDue: false, hasCutBackoff: false },
+  const next = { ...state, isHeartbeatDue: false, hasCutBackoff: false }
+  if (state.brokerEpoch !== undefined) return sendHeartbeat(next, state.brokerEpoch, at)
+  const request = { type: 'register' } as const
+  return { state: { ...next, inFlight: request }, effects: [request] }
+}
+
+function sendHeartbeat(state: LifecycleState, brokerEpoch: number, at: Situation): LifecycleStep {
+  const isStarting = state.name === 'starting'
+  const catchUps = review(state.catchUps, at)
+  const overdue = givenUp(catchUps)
+  const request: HeartbeatEffect = {
+    type: 'heartbeat',
+    brokerEpoch,
+    // Reporting the registration's offset unfences the broker, so it waits for the readers. `wantFence` would fence a lone broker.
+    currentMetadataOffset: isStarting ? -1 : catchUps.readOffset - 1,
+    wantFence: overdue !== undefined,
+    wantShutDown: state.name === 'pending-controlled-shutdown',
+  }
+  const sent: LifecycleStep = {
+    state: {
+      ...state,
+      catchUps,
+      inFlight: request,
+      askedEpoch: isStarting ? state.askedEpoch : brokerEpoch,
+      mayUnfenceFirst: state.askedEpoch !== brokerEpoch && at.view.isFenced(),
+    },
     effects: [request],
   }
+  if (overdue === undefined || givenUp(state.catchUps) !== undefined) return sent
+  const cause = overdue.offset === undefined ? 'image' : 'readers'
+  return withFirst({ type: 'give-up', cause, offset: overdue.offset ?? catchUps.readOffset }, sent)
 }
 
 /**
  * A controller that asks is active again, and may fence this broker before a backoff ends. Only every second backoff is cut short, so that
  * the broker still backs off from one that is overloaded.
  */
-function heartbeatWanted(state: LifecycleState): LifecycleStep {
-  if (state.inFlight !== undefined || state.failures === 0 || state.hasCutBackoff) return sendSoon(state)
-  const sent = withFirst({ type: 'cancel-wait' }, send(state))
+function heartbeatWanted(state: LifecycleState, at: Situation): LifecycleStep {
+  if (state.inFlight !== undefined || state.failures === 0 || state.hasCutBackoff) return sendSoon(state, at)
+  const sent = withFirst({ type: 'cancel-wait' }, send(state, at))
   return { ...sent, state: { ...sent.state, hasCutBackoff: true } }
 }
 
 /** Sends a heartbeat now, or after the request in flight. A backoff is not cut short. */
-function sendSoon(state: LifecycleState): LifecycleStep {
+function sendSoon(state: LifecycleState, at: Situation): LifecycleStep {
   if (state.inFlight !== undefined) return { state: { ...state, isHeartbeatDue: true }, effects: [] }
-  return state.failures > 0 ? { state, effects: [] } : withFirst({ type: 'cancel-wait' }, send(state))
+  return state.failures > 0 ? { state, effects: [] } : withFirst({ type: 'cancel-wait' }, send(state, at))
 }
 
 /** Sends the next heartbeat when it is due. */
-function sendNext(state: LifecycleState): LifecycleStep {
-  return state.isHeartbeatDue ? send(state) : { state, effects: [{ type: 'wait', for: 'next-heartbeat' }] }
+function sendNext(state: LifecycleState, at: Situation): LifecycleStep {
+  return state.isHeartbeatDue
+    ? send(state, at)
+    : { state, effects: [{ type: 'wait', for: 'next-heartbeat' }] }
 }
 
 function waitForLeadersToMove(state: LifecycleState): LifecycleStep {
@@ -366,6 +303,11 @@ function answeredRequest<Type extends LifecycleRequest['type']>(
 ): Extract<LifecycleRequest, { type: Type }> {
   assertInvariant(state.inFlight?.type === type, `an answer to '${type}' comes while one is in flight`)
   return state.inFlight as Extract<LifecycleRequest, { type: Type }>
+}
+
+function andThen(first: LifecycleStep, next: (state: LifecycleState) => LifecycleStep): LifecycleStep {
+  const { state, effects } = next(first.state)
+  return { state, effects: [...first.effects, ...effects] }
 }
 
 function withFirst(effect: LifecycleEffect, then: LifecycleStep): LifecycleStep {

@@ -50,8 +50,10 @@ function started(options: Partial<LifecycleDriverOptions> = {}) {
     clock: { ...clock, now: () => clock.now() + skew.ms },
     random: seededRandom(1),
     logger: { ...silentLogger, warn: (fields: object) => void seen.warnings.push(fields) },
-    readOffset: () => 41,
-    caughtUp: async () => undefined,
+    reached: async (offset) => driver.readersAdvanced(offset),
+    barrier: async () => 41,
+    toleratesFailures: () => false,
+    blocksPartitions: () => false,
     onRegistered: () => undefined,
     onChange: () => void (seen.isServing = driver.isServing),
     onStop: (error) => void seen.stops.push(error),
@@ -71,15 +73,20 @@ t.test(
   'a broker reports no offset until it has read its registration, and then the last one read',
   async (t) => {
     const read = Promise.withResolvers<void>()
-    const { clock, seen } = started({
-      caughtUp: async (count = Infinity) => (count > 40 ? read.promise : undefined),
-    })
+    const { driver, clock, seen } = started({ reached: () => read.promise })
     await clock.advance(2_000)
+    driver.readersAdvanced(41)
     read.resolve()
     await clock.advance(0)
     t.same(seen.offsets, [-1, -1, 40])
   },
 )
+
+t.test('a broker warns once when it gives up its leaderships for a lagging image', async (t) => {
+  const { clock, seen } = started({ barrier: never })
+  await clock.advance(90_000)
+  t.same(seen.warnings, [{ code: 'BROKER_NOT_SERVING', offset: 41 }])
+})
 
 t.test('a registration that is answered after the stop starts no readers', async (t) => {
   let starts = 0

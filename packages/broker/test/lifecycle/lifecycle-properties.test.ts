@@ -1,15 +1,22 @@
 import { array, assert as holds, nat, property } from 'fast-check'
 import assert from 'node:assert/strict'
 import t from 'tap'
-import { initialLifecycleState, step } from '../../src/lifecycle/lifecycle.ts'
-import type { LifecycleEffect, LifecycleEvent, LifecycleState } from '../../src/lifecycle/lifecycle.ts'
+import { initialLifecycleState } from '../../src/lifecycle/lifecycle-state.ts'
+import type { LifecycleEffect, LifecycleEvent, LifecycleState } from '../../src/lifecycle/lifecycle-state.ts'
+import { step } from '../../src/lifecycle/lifecycle.ts'
+import { viewOf } from './view.ts'
+
+const at = { nowMs: 0, view: viewOf() }
 
 /** What may happen next, and how a number picks the one that does. */
 function eventsAfter(state: LifecycleState, waiting: boolean, pick: number): LifecycleEvent[] {
   const [isFenced, shouldShutDown] = [(pick & 2) > 0, (pick & 4) > 0]
   const metadataOffset = pick % 50
+  const { running, lastId } = state.catchUps
   const events: LifecycleEvent[] = [
-    { type: 'caught-up', offset: state.awaitedOffset ?? metadataOffset },
+    running.every(({ offset }) => offset !== undefined)
+      ? { type: 'caught-up', id: lastId }
+      : { type: 'image-confirmed', lastId, offset: metadataOffset },
     { type: 'heartbeat-wanted' },
   ]
   if (pick % 11 === 10) events.push({ type: 'controlled-shutdown' })
@@ -20,7 +27,13 @@ function eventsAfter(state: LifecycleState, waiting: boolean, pick: number): Lif
   if (state.inFlight?.type === 'register')
     events.push({ type: 'registered', brokerEpoch: pick % 50, metadataOffset })
   if (state.inFlight?.type === 'heartbeat') {
-    const answer = { type: 'heartbeat-answered', isFenced, shouldShutDown, metadataOffset } as const
+    const answer = {
+      type: 'heartbeat-answered',
+      isFenced,
+      shouldShutDown,
+      metadataOffset,
+      isUnfencedInImage: !isFenced,
+    } as const
     events.push(answer, answer, answer, { type: 'registration-unknown' })
   }
   return events
@@ -40,7 +53,7 @@ t.test(
     const reached = new Map<string, number>()
     holds(
       property(array(nat(1_000_000), { minLength: 40, maxLength: 80 }), (picks) => {
-        let { state, effects } = step(initialLifecycleState, { type: 'start' })
+        let { state, effects } = step(initialLifecycleState, { type: 'start', ...at })
         let waiting = waitsAfter(effects, false)
         for (const pick of picks) {
           const events = eventsAfter(state, waiting, pick)
@@ -48,7 +61,7 @@ t.test(
           assert(event !== undefined)
           const before = state
           if (event.type === 'wait-over') waiting = false
-          ;({ state, effects } = step(state, event))
+          ;({ state, effects } = step(state, { ...event, ...at }))
           waiting = waitsAfter(effects, waiting)
           reached.set(state.name, (reached.get(state.name) ?? 0) + 1)
 

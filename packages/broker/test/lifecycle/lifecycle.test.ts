@@ -1,7 +1,9 @@
 import t from 'tap'
 import { BrokerError } from '../../src/errors.ts'
-import { initialLifecycleState, step } from '../../src/lifecycle/lifecycle.ts'
-import type { LifecycleEffect, LifecycleEvent, LifecycleState } from '../../src/lifecycle/lifecycle.ts'
+import { initialLifecycleState } from '../../src/lifecycle/lifecycle-state.ts'
+import type { LifecycleEffect, LifecycleEvent, LifecycleState } from '../../src/lifecycle/lifecycle-state.ts'
+import { step } from '../../src/lifecycle/lifecycle.ts'
+import { viewOf } from './view.ts'
 
 /** Feeds events to the machine and keeps the last state and effects. */
 function lifecycle(...events: readonly LifecycleEvent[]) {
@@ -15,7 +17,7 @@ function lifecycle(...events: readonly LifecycleEvent[]) {
       return effects
     },
     feed(...more: readonly LifecycleEvent[]) {
-      for (const event of more) ({ state, effects } = step(state, event))
+      for (const event of more) ({ state, effects } = step(state, { ...event, nowMs: 0, view: viewOf() }))
       return effects
     },
   }
@@ -26,7 +28,8 @@ function lifecycle(...events: readonly LifecycleEvent[]) {
 const epoch = 40
 const start = { type: 'start' } as const
 const registered = { type: 'registered', brokerEpoch: epoch, metadataOffset: epoch + 1 } as const
-const caughtUp = (offset: number) => ({ type: 'caught-up', offset }) as const
+const caughtUp = (id: number) => ({ type: 'caught-up', id }) as const
+const confirmed = (lastId: number, offset: number) => ({ type: 'image-confirmed', lastId, offset }) as const
 /** An answer that comes when this node has as many records. */
 const answer = ({ fenced = false, shutDown = false, offset = 50 } = {}) =>
   ({
@@ -34,6 +37,7 @@ const answer = ({ fenced = false, shutDown = false, offset = 50 } = {}) =>
     isFenced: fenced,
     shouldShutDown: shutDown,
     metadataOffset: offset,
+    isUnfencedInImage: !fenced,
   }) as const
 const failed = { type: 'request-failed' } as const
 const unknown = { type: 'registration-unknown' } as const
@@ -45,15 +49,17 @@ const controlledShutdown = { type: 'controlled-shutdown' } as const
 const heartbeat = (fields: Partial<Extract<LifecycleEffect, { type: 'heartbeat' }>> = {}) => ({
   type: 'heartbeat',
   brokerEpoch: epoch,
+  currentMetadataOffset: -1,
+  wantFence: false,
   wantShutDown: false,
   ...fields,
 })
 const nextHeartbeat = { type: 'wait', for: 'next-heartbeat' }
-const catchUp = (offset: number) => ({ type: 'catch-up', offset })
+const catchUp = (id: number, offset: number) => ({ type: 'catch-up', id, offset })
 
 /** Registered, and every reader has dealt with that; the first heartbeat is answered, and the second under way. */
-const inRecovery = [start, registered, answer({ fenced: true }), caughtUp(epoch + 1)] as const
-const running = [...inRecovery, answer({ offset: 50 }), caughtUp(50)] as const
+const inRecovery = [start, registered, answer({ fenced: true }), caughtUp(1)] as const
+const running = [...inRecovery, answer({ offset: 50 }), caughtUp(2)] as const
 
 t.test('a broker that starts registers at once and has a limited time for it', async (t) => {
   const broker = lifecycle(start)
@@ -68,32 +74,32 @@ t.test('a registered broker asks to be unfenced when its readers have caught up'
   const broker = lifecycle(start)
   t.strictSame(broker.feed(registered), [
     { type: 'cancel-deadline', deadline: 'initial-registration' },
-    catchUp(epoch + 1),
+    catchUp(1, epoch + 1),
     heartbeat(),
   ])
   t.strictSame(broker.feed(answer({ fenced: true })), [nextHeartbeat])
   t.equal(broker.state.name, 'starting')
-  t.strictSame(broker.feed(caughtUp(epoch + 1)), [{ type: 'cancel-wait' }, heartbeat()])
+  t.strictSame(broker.feed(caughtUp(1)), [{ type: 'cancel-wait' }, heartbeat()])
   t.equal(broker.state.name, 'recovery')
 })
 
 t.test('one that has caught up during a heartbeat asks again as soon as it is answered', async (t) => {
   const broker = lifecycle(start, registered)
-  t.strictSame(broker.feed(caughtUp(epoch + 1)), [], 'one request is in flight at a time')
+  t.strictSame(broker.feed(caughtUp(1)), [], 'one request is in flight at a time')
   t.strictSame(broker.feed(answer({ fenced: true })), [heartbeat()])
   t.strictSame(broker.feed(answer({ fenced: true })), [nextHeartbeat], 'but only once')
 })
 
 t.test('an unfenced broker serves once it has caught up', async (t) => {
   const broker = lifecycle(...inRecovery)
-  t.strictSame(broker.feed(answer({ offset: 70 })), [catchUp(70), nextHeartbeat])
+  t.strictSame(broker.feed(answer({ offset: 70 })), [catchUp(2, 70), nextHeartbeat])
   t.equal(broker.state.name, 'recovery')
   t.strictSame(
     broker.feed(waitOver, answer({ offset: 90 })),
     [nextHeartbeat],
     'what comes later is not waited for',
   )
-  broker.feed(caughtUp(70))
+  broker.feed(caughtUp(2))
   t.equal(broker.state.name, 'running')
 })
 
@@ -101,7 +107,7 @@ t.test('a running broker that was fenced keeps heartbeating and returns', async 
   const broker = lifecycle(...running, waitOver)
   t.strictSame(broker.feed(answer({ fenced: true })), [nextHeartbeat])
   t.equal(broker.state.name, 'fenced')
-  broker.feed(waitOver, answer({ offset: 80 }), caughtUp(80))
+  broker.feed(waitOver, answer({ offset: 80 }), confirmed(3, 80), caughtUp(3))
   t.equal(broker.state.name, 'running')
 })
 
@@ -110,11 +116,12 @@ t.test('a broker that no controller answers fences itself, and returns when it h
   t.strictSame(broker.feed(expired), [])
   t.equal(broker.state.name, 'fenced')
   t.strictSame(broker.feed(failed, waitOver), [heartbeat()])
-  t.strictSame(broker.feed(answer({ offset: 90 })), [catchUp(90), nextHeartbeat])
+  t.strictSame(broker.feed(answer({ offset: 90 })), [{ type: 'confirm-image' }, nextHeartbeat])
+  t.strictSame(broker.feed(confirmed(3, 90)), [catchUp(3, 90)])
   t.equal(broker.state.name, 'fenced', 'though the controller has not noticed')
-  broker.feed(expired, caughtUp(90))
+  broker.feed(expired, caughtUp(3))
   t.equal(broker.state.name, 'fenced', 'the way to the controller was lost again')
-  broker.feed(waitOver, answer({ offset: 95 }), caughtUp(95))
+  broker.feed(waitOver, answer({ offset: 95 }), confirmed(4, 95), caughtUp(4))
   t.equal(broker.state.name, 'running')
 })
 
@@ -162,7 +169,10 @@ for (const [name, events] of [
     t.equal(broker.state.name, 'starting')
     t.equal(broker.state.brokerEpoch, undefined)
     broker.feed({ type: 'registered', brokerEpoch: 90, metadataOffset: 91 }, answer({ fenced: true }))
-    t.strictSame(broker.feed(caughtUp(91)), [{ type: 'cancel-wait' }, heartbeat({ brokerEpoch: 90 })])
+    t.strictSame(broker.feed(caughtUp(broker.state.catchUps.lastId)), [
+      { type: 'cancel-wait' },
+      heartbeat({ brokerEpoch: 90 }),
+    ])
   })
 }
 

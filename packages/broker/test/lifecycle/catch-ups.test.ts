@@ -1,43 +1,35 @@
-import { silentLogger } from '@quorate/base'
-import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
-import type { BrokerStateName } from '../../src/lifecycle/lifecycle.ts'
-import { ReaderProgress } from '../../src/lifecycle/reader-progress.ts'
-
-const sessionMs = 9_000
+import {
+  begin,
+  type CatchUp,
+  end,
+  endTolerated,
+  givenUp,
+  noCatchUps,
+  review,
+} from '../../src/lifecycle/catch-ups.ts'
+import { sessionMs, viewOf } from './view.ts'
 
 function readers({ isTolerant = false, leads = true, hasSuccessor = true } = {}) {
-  const clock = manualClock()
   const broker = { leads }
-  let reached = Promise.withResolvers<void>()
-  const progress = new ReaderProgress({
-    reached: () => reached.promise,
-    barrier: async () => 10,
+  const view = viewOf({
     toleratesFailures: () => isTolerant,
     blocksPartitions: (isFailing) => broker.leads && (isFailing || hasSuccessor),
-    clock,
-    logger: silentLogger,
   })
+  const at = { nowMs: 0, view }
+  let all = noCatchUps
   /** Waits for ten records. Readers that fail have received them, and those that hang have not. */
-  const wait = (state: BrokerStateName, fault: 'fail' | 'hang') => {
-    reached = Promise.withResolvers()
-    const { resolve } = reached
-    let hasEnded = false
-    progress.advance(fault === 'fail' ? 10 : 9)
-    void progress.caughtUp(10, state).then(() => (hasEnded = true))
+  const wait = (state: CatchUp['during'], fault: 'fail' | 'hang') => {
+    all = endTolerated(begin({ ...all, readOffset: fault === 'fail' ? 10 : 9 }, state, 10, at.nowMs), at)
     return {
       /** The outcome of a heartbeat after a further `ms`. */
-      async after(ms: number) {
-        await clock.advance(ms)
-        const wantsFence = progress.wantsFence(sessionMs)
-        await clock.advance(0)
-        if (wantsFence) return 'gives up'
-        return hasEnded ? 'continues' : 'waits'
+      after(ms: number) {
+        at.nowMs += ms
+        all = review(all, at)
+        if (givenUp(all) !== undefined) return 'gives up'
+        return all.running.length === 0 ? 'continues' : 'waits'
       },
-      async recover() {
-        resolve()
-        await clock.advance(0)
-      },
+      recover: () => void (all = end(all, all.lastId, at.nowMs)),
     }
   }
   return { broker, wait }
@@ -54,22 +46,22 @@ for (const [state, fault, options, early, late] of [
 ] as const)
   t.test(`${state}, readers ${fault}, ${JSON.stringify(options)}: the broker ${late}`, async (t) => {
     const wait = readers(options).wait(state, fault)
-    t.same([await wait.after(sessionMs - 1), await wait.after(1)], [early, late])
+    t.same([wait.after(sessionMs - 1), wait.after(1)], [early, late])
   })
 
 t.test('a broker that has given up its leaderships stays fenced until its readers recover', async (t) => {
   const { broker, wait } = readers()
   const hung = wait('fenced', 'hang')
-  await hung.after(sessionMs)
+  hung.after(sessionMs)
   broker.leads = false
-  t.equal(await hung.after(1), 'gives up')
-  await hung.recover()
-  t.equal(await hung.after(1), 'continues')
+  t.equal(hung.after(1), 'gives up')
+  hung.recover()
+  t.equal(hung.after(1), 'continues')
 })
 
 t.test('a broker that opens its first leaderships slowly keeps them for five sessions', async (t) => {
   const wait = readers().wait('recovery', 'hang')
-  t.same([await wait.after(5 * sessionMs - 1), await wait.after(1)], ['waits', 'gives up'])
+  t.same([wait.after(5 * sessionMs - 1), wait.after(1)], ['waits', 'gives up'])
 })
 
 for (const [name, state, tookMs, fault, limitMs] of [
@@ -81,8 +73,8 @@ for (const [name, state, tookMs, fault, limitMs] of [
   t.test(`${name} the next wait for readers that ${fault}`, async (t) => {
     const { wait } = readers()
     const first = wait(state, 'hang')
-    await first.after(tookMs)
-    await first.recover()
+    first.after(tookMs)
+    first.recover()
     const next = wait('fenced', fault)
-    t.same([await next.after(limitMs - 1), await next.after(1)], ['waits', 'gives up'])
+    t.same([next.after(limitMs - 1), next.after(1)], ['waits', 'gives up'])
   })
