@@ -1,4 +1,5 @@
 import {
+  assertInvariant,
   type BackoffLimits,
   backoffMs,
   type Cancel,
@@ -62,13 +63,32 @@ export interface LinkOptions {
 /** After a failed copy, the writes run this many times as long as it has paused them. A slow follower thus costs a fifth of the time. */
 const restPerPause = 4
 
+type Phase = 'queued' | 'copying' | 'backing-off' | 'resting' | 'equal' | 'closed'
+
+const nextPhases: Readonly<Record<Exclude<Phase, 'closed'>, readonly Phase[]>> = {
+  queued: ['queued', 'copying'],
+  copying: ['equal', 'backing-off'],
+  'backing-off': ['resting', 'queued'],
+  resting: ['queued'],
+  equal: ['queued'],
+}
+
 /**
  * Keeps one process of a follower equal to its leader. It sends each write once, and repairs every doubt with a copy, so the
  * application's writes need not be idempotent.
+ *
+ * | phase | meaning | `#call` aborts | `#place` | `#lag` | next |
+ * |---|---|---|---|---|---|
+ * | `queued` | a copy waits for its place; every link begins here | nothing | held | stopped in the queue | `copying` |
+ * | `copying` | the application's `copy` runs | the copy | held | runs | `equal`, `backing-off` |
+ * | `backing-off` | the copy has failed | the backoff | none | runs | `resting`, `queued` |
+ * | `resting` | the writes make up for the failed copy's pause | the rest | none | runs | `queued` |
+ * | `equal` | each write is sent once | the running write | none | none | `queued` |
+ * | `closed` | the leader no longer replicates to it; any phase can lead here | nothing | released | stopped | |
+ *
+ * `isLagging`, `isDispensable`, `failedMs` and `#isUrgent` describe a repair, and outlast its attempts. Entering `equal` clears them.
  */
 export class FollowerLink {
-  /** It has exactly the leader's data, apart from a write that holds the lock. */
-  isEqual = false
   /** It has not been equal for `maxLagMs`, apart from its time in the queue of copies. */
   isLagging = false
   /** It lacks a write that enough others have. The leader sets this, and a copy clears it. */
@@ -77,22 +97,24 @@ export class FollowerLink {
   failedMs = -Infinity
   readonly #ports: LinkPorts
   readonly #options: LinkOptions
-  /** Of the running write, copy or backoff. */
+  #phase: Phase = 'queued'
   #call = new AbortController()
   #lag: LagTimer | undefined
-  /** Of the queued or running copy. */
   #place: CopyPlace | undefined
   /** The next copy skips the queue. */
   #isUrgent = false
   /** For how long the last copy has paused the writes. */
   #pausedMs = 0
-  #rest: AbortController | undefined
-  #isClosed = false
 
   constructor(ports: LinkPorts, options: LinkOptions) {
     this.#ports = ports
     this.#options = options
     void this.#repair(ports.maxLagMs)
+  }
+
+  /** It has exactly the leader's data, apart from a write that holds the lock. */
+  get isEqual(): boolean {
+    return this.#phase === 'equal'
   }
 
   get brokerEpoch(): number | undefined {
@@ -116,7 +138,7 @@ export class FollowerLink {
     } catch (error) {
       // A real timer can fire slightly before the clock shows its delay.
       const remainingMs = follower.signal.aborted ? 0 : startMs + maxLagMs - clock.now()
-      this.isEqual = false
+      this.#enter('queued')
       this.#call.abort(error)
       if (this.#isClosed) return true
       this.#report('info', follower, error)
@@ -130,23 +152,31 @@ export class FollowerLink {
   /** Call it when `isAwaited` or `isNeeded` may have become true. */
   review(): void {
     if (this.#place?.isQueued === true && this.#options.isAwaited()) this.#place.skipQueue()
-    if (this.#rest !== undefined && this.#options.isNeeded()) this.#rest.abort()
+    if (this.#phase === 'resting' && this.#options.isNeeded()) this.#call.abort()
   }
 
   /** A request was refused for lack of replicas, so one copy skips the queue: the queued one, or else the next. */
   hurry(): void {
     if (this.#place?.isQueued === true) this.#place.skipQueue()
     else this.#isUrgent = !this.isEqual
-    this.#rest?.abort()
+    if (this.#phase === 'resting') this.#call.abort()
   }
 
   close(): void {
-    this.#isClosed = true
-    this.isEqual = false
+    this.#phase = 'closed'
     this.#lag?.stop()
     this.#place?.release()
-    this.#rest?.abort()
     this.#call.abort(new Error('the leader no longer replicates to this follower'))
+  }
+
+  get #isClosed(): boolean {
+    return this.#phase === 'closed'
+  }
+
+  #enter(phase: Phase): void {
+    if (this.#phase === 'closed') return
+    assertInvariant(nextPhases[this.#phase].includes(phase), 'a link follows its table of phases')
+    this.#phase = phase
   }
 
   /** @param remainingMs - the time until the follower counts as lagging */
@@ -157,6 +187,7 @@ export class FollowerLink {
       this.#options.onChange()
     }))
     for (let attempts = 0, warnings = 0; !this.#isClosed; attempts++) {
+      this.#enter('queued')
       const place = (this.#place = copies.enter(this.#options.brokerId))
       if (this.#isUrgent || this.#options.isAwaited()) place.skipQueue()
       this.#isUrgent = false
@@ -164,6 +195,7 @@ export class FollowerLink {
       // This always yields: the application's code must not run inside the change that created this link.
       await place.ready
       if (this.#isClosed) return
+      this.#enter('copying')
       lag.run()
       const follower = this.#nextCall()
       try {
@@ -184,6 +216,7 @@ export class FollowerLink {
 
   async #backOff(attempts: number): Promise<void> {
     const { clock, random, retryBackoff } = this.#ports
+    this.#enter('backing-off')
     const { signal } = (this.#call = new AbortController())
     if (this.isLagging) {
       const previousMs = this.failedMs
@@ -196,9 +229,8 @@ export class FollowerLink {
     const restMs = restPerPause * this.#pausedMs - delayMs
     // A shard that needs this follower has no writes to protect, and the rest would only prolong its outage.
     if (restMs <= 0 || this.#isClosed || this.#options.isNeeded()) return
-    this.#rest = new AbortController()
-    await sleep(clock, restMs, this.#rest.signal).catch(() => undefined)
-    this.#rest = undefined
+    this.#enter('resting')
+    await sleep(clock, restMs, signal).catch(() => undefined)
   }
 
   async #copy(follower: ShardFollower): Promise<void> {
@@ -228,7 +260,7 @@ export class FollowerLink {
       this.#lag?.stop()
       this.#lag = undefined
       this.#isUrgent = false
-      this.isEqual = true
+      this.#enter('equal')
       this.isLagging = false
       this.isDispensable = false
       this.failedMs = -Infinity
