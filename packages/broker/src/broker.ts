@@ -1,5 +1,5 @@
 import { childLogger, type Logger, randomId } from '@quorate/base'
-import type { Controller } from '@quorate/controller'
+import type { Controller, ControllerImage } from '@quorate/controller'
 import type { Change } from '@quorate/store'
 import type { InternalReader } from '@quorate/store/internal'
 import { RpcError } from '@quorate/transport'
@@ -80,7 +80,7 @@ export class ClusterBroker implements Broker {
   #error: Error | undefined
 
   constructor(options: ParsedBrokerOptions, { shards, claim }: ShardParts = {}) {
-    const { id, store, clock, random, isCaughtUp, minRetryBackoffMs, maxRetryBackoffMs } = options
+    const { id, store, clock, random } = options
     const logger = childLogger(options.logger, { broker: id })
     const incarnationId = randomId(random)
     this.id = id
@@ -89,98 +89,27 @@ export class ClusterBroker implements Broker {
     this.#options = options
     this.#shards = shards
     this.#displacement = new Displacement(id, incarnationId, clock)
-    this.#driver = new LifecycleDriver({
-      registration: {
-        brokerId: id,
-        clusterId: options.clusterId,
-        incarnationId,
-        listeners: options.endPoints,
-        rack: options.rack ?? null,
-        logDirs: options.logDirs,
-        confirmsIsr: isCaughtUp !== undefined,
-        checkOrigin: (origin) => {
-          if (this.#following === undefined) this.#restoredAt = origin.restoredAt
-          if (this.#hasLostOrigin) throw metadataRestored(origin.restoredAt)
-          return claim?.(origin)
-        },
-        storage: options.replication && {
-          claim: (claim) => this.#records!.claimStorage(claim),
-          hasKeptLogs: () => this.#records!.replicas.keptLogs.list().length > 0,
-        },
-      },
-      timing: options,
-      store,
-      clock,
-      random,
-      logger,
-      reached: (offset) => this.#following!.reached(offset),
-      barrier: () => this.#barrier(),
-      toleratesFailures: () =>
-        options.replication === undefined && options.readers.length === 0 && !this.#isRestored,
-      blocksPartitions: (isFailing) => this.#blocksPartitions(isFailing),
-      onRegistered: (brokerEpoch) => {
-        this.#displacement.firstEpoch = brokerEpoch
-        this.#following = store.follow(readers, { readLog: false })
-      },
-      onChange: () => this.#servingChanged(),
-      onStop: (error) => void this.#shutDown(error),
-    })
-    this.#partitions = new PartitionTable({
-      brokerId: id,
-      logDirs: options.logDirs,
-      clock,
-      onIsrResized: (change) =>
-        this.#gauges.increment(change > 0 ? 'broker_isr_expands' : 'broker_isr_shrinks'),
-    })
-    const newest = (): typeof store.image | undefined =>
-      this.#stopping.signal.aborted || this.#hasLostOrigin ? undefined : store.image
+    this.#driver = this.#lifecycleDriver(this.#registration(incarnationId, claim), () => readers)
+    this.#partitions = this.#partitionTable()
     this.#ahead =
-      options.publishers.length > 0 ? new CurrentPartitions(id, this.#partitions, newest) : undefined
+      options.publishers.length > 0
+        ? new CurrentPartitions(id, this.#partitions, () => this.#newest)
+        : undefined
     this.#current = this.#displacement.partitions(
       this.#ahead ?? this.#partitions,
-      () => newest() ?? this.#partitions.image!,
+      () => this.#newest ?? this.#partitions.image!,
     )
     this.#records = this.#replicaManager(options, () => directories.send())
-    const retryBackoff = { minMs: minRetryBackoffMs, maxMs: maxRetryBackoffMs }
-    const isrOptions = { brokerId: id, clock, random, logger, retryBackoff }
-    this.#confirmed =
-      isCaughtUp &&
-      new ConfirmedIsrs({
-        ...isrOptions,
-        isCaughtUp,
-        isDisplaced: (image) => this.#displacement.isIn(image),
-        onProposal: (name) => this.#inSyncSets.submit(name),
-      })
+    this.#confirmed = this.#confirmedIsrs()
     this.#inSyncSets = new InSyncSets({
-      ...isrOptions,
+      ...this.#isrOptions,
       proposer: this.#records?.proposer ?? this.#confirmed,
       brokerEpoch: () => this.#driver.brokerEpoch,
       partitions: this.#partitions,
       store,
     })
-    const table = this.#partitions
-    const reported = {
-      get: (topicId: string, partitionId: number) => localPartitionIn(store.image, id, topicId, partitionId),
-      misplaced: { [Symbol.iterator]: () => table.misplaced[Symbol.iterator]() },
-    }
-    this.#suspensions =
-      isCaughtUp &&
-      new Suspensions({
-        brokerId: id,
-        partitions: reported,
-        onChange: (partition) => this.#suspensionChanged(partition),
-        untilUnused: (partition) => shards?.untilUnused(partition),
-      })
-    const directories: DirectoryAssignments = new DirectoryAssignments({
-      offline: this.#records?.failures ?? this.#suspensions,
-      brokerId: id,
-      incarnationId,
-      logDirs: options.logDirs,
-      partitions: isCaughtUp ? reported : table,
-      // By an earlier image, a replica that has been erased and resumed would still lead, or be in sync.
-      untilInImage: isCaughtUp && (() => this.#barrier()),
-      store,
-    })
+    this.#suspensions = this.#suspensionsOfReplicas()
+    const directories = this.#directoryAssignments(incarnationId)
     this.#reports = new RepeatedRequest(() => directories.read(store), { clock, logger })
     const readers = this.#readers(directories)
     // Validates the readers now, although they start later.
@@ -277,6 +206,119 @@ export class ClusterBroker implements Broker {
   /** The difference from the lost metadata would have the publishers delete shards that exist nowhere else. */
   get #hasLostOrigin(): boolean {
     return this.#options.isCaughtUp !== undefined && this.#isRestored
+  }
+
+  /** The image that may run ahead of the publishers. */
+  get #newest(): ControllerImage | undefined {
+    return this.#stopping.signal.aborted || this.#hasLostOrigin ? undefined : this.#options.store.image
+  }
+
+  get #isrOptions() {
+    const { id, clock, random, minRetryBackoffMs: minMs, maxRetryBackoffMs: maxMs } = this.#options
+    return { brokerId: id, clock, random, logger: this.#logger, retryBackoff: { minMs, maxMs } }
+  }
+
+  /** The partitions as suspensions need them: from the newest image, because a publisher may wait for one. */
+  get #reported() {
+    const { id, store } = this.#options
+    const table = this.#partitions
+    return {
+      get: (topicId: string, partitionId: number) => localPartitionIn(store.image, id, topicId, partitionId),
+      misplaced: { [Symbol.iterator]: () => table.misplaced[Symbol.iterator]() },
+    }
+  }
+
+  #registration(incarnationId: string, claim: ShardParts['claim']): Registration {
+    const { id, clusterId, endPoints, rack = null, logDirs, isCaughtUp, replication } = this.#options
+    return {
+      brokerId: id,
+      clusterId,
+      incarnationId,
+      listeners: endPoints,
+      rack,
+      logDirs,
+      confirmsIsr: isCaughtUp !== undefined,
+      checkOrigin: (origin) => {
+        if (this.#following === undefined) this.#restoredAt = origin.restoredAt
+        if (this.#hasLostOrigin) throw metadataRestored(origin.restoredAt)
+        return claim?.(origin)
+      },
+      storage: replication && {
+        claim: (given) => this.#records!.claimStorage(given),
+        hasKeptLogs: () => this.#records!.replicas.keptLogs.list().length > 0,
+      },
+    }
+  }
+
+  #lifecycleDriver(
+    registration: Registration,
+    allReaders: () => InternalReader<Controller>[],
+  ): LifecycleDriver {
+    const { store, clock, random, replication, readers } = this.#options
+    return new LifecycleDriver({
+      registration,
+      timing: this.#options,
+      store,
+      clock,
+      random,
+      logger: this.#logger,
+      reached: (offset) => this.#following!.reached(offset),
+      barrier: () => this.#barrier(),
+      toleratesFailures: () => replication === undefined && readers.length === 0 && !this.#isRestored,
+      blocksPartitions: (isFailing) => this.#blocksPartitions(isFailing),
+      onRegistered: (brokerEpoch) => {
+        this.#displacement.firstEpoch = brokerEpoch
+        this.#following = store.follow(allReaders(), { readLog: false })
+      },
+      onChange: () => this.#servingChanged(),
+      onStop: (error) => void this.#shutDown(error),
+    })
+  }
+
+  #partitionTable(): PartitionTable {
+    const { id, logDirs, clock } = this.#options
+    return new PartitionTable({
+      brokerId: id,
+      logDirs,
+      clock,
+      onIsrResized: (change) =>
+        this.#gauges.increment(change > 0 ? 'broker_isr_expands' : 'broker_isr_shrinks'),
+    })
+  }
+
+  #confirmedIsrs(): ConfirmedIsrs | undefined {
+    const { isCaughtUp } = this.#options
+    if (isCaughtUp === undefined) return undefined
+    return new ConfirmedIsrs({
+      ...this.#isrOptions,
+      isCaughtUp,
+      isDisplaced: (image) => this.#displacement.isIn(image),
+      onProposal: (name) => this.#inSyncSets.submit(name),
+    })
+  }
+
+  #suspensionsOfReplicas(): Suspensions | undefined {
+    if (this.#options.isCaughtUp === undefined) return undefined
+    return new Suspensions({
+      brokerId: this.id,
+      partitions: this.#reported,
+      onChange: (partition) => this.#suspensionChanged(partition),
+      untilUnused: (partition) => this.#shards?.untilUnused(partition),
+    })
+  }
+
+  #directoryAssignments(incarnationId: string): DirectoryAssignments {
+    const { id, store, logDirs, isCaughtUp } = this.#options
+    return new DirectoryAssignments({
+      offline: this.#records?.failures ?? this.#suspensions,
+      brokerId: id,
+      incarnationId,
+      logDirs,
+      partitions: isCaughtUp ? this.#reported : this.#partitions,
+      // By an earlier image, a replica that has been erased and resumed would still lead, or be in sync.
+      untilInImage: isCaughtUp && (() => this.#barrier()),
+      store,
+    })
   }
 
   /** A reader that calls the controller comes late, so that the others do not wait for it. */
