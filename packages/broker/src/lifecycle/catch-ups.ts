@@ -78,11 +78,14 @@ export function begin(
 }
 
 /** A barrier confirms only the catch-ups that began before it did, which are those up to `lastId`. */
-export function confirm(all: CatchUps, lastId: number, offset: Offset): CatchUps {
+export function confirm(all: CatchUps, lastId: number, offset: Offset, { nowMs, view }: Situation): CatchUps {
   const confirmed = (one: CatchUp): CatchUp => {
     if (one.offset !== undefined || one.id > lastId) return one
     const { id, during, sinceMs, phase } = one
-    return { id, during, sinceMs, offset, phase: phase === 'given-up' ? phase : 'reading' }
+    if (phase === 'given-up') return { ...one, offset }
+    // The barrier may have waited through an outage in which no heartbeat failed, so the readers get time to follow it.
+    const excusedMs = Math.max(sinceMs, nowMs - view.sessionTimeoutMs() / 2)
+    return { id, during, sinceMs: excusedMs, offset, phase: 'reading' }
   }
   return { ...all, running: all.running.map(confirmed) }
 }

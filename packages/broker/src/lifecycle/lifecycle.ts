@@ -45,7 +45,7 @@ export function step(state: LifecycleState, event: LifecycleEvent & Situation): 
     case 'registered':
       return registered(state, event.brokerEpoch, event.metadataOffset, event)
     case 'image-confirmed':
-      return imageConfirmed(state, confirm(state.catchUps, event.lastId, event.offset), event)
+      return imageConfirmed(state, confirm(state.catchUps, event.lastId, event.offset, event), event)
     case 'readers-advanced':
       return progressed(state, endTolerated({ ...state.catchUps, readOffset: event.offset }, event), event)
     case 'caught-up':
