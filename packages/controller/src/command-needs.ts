@@ -62,6 +62,7 @@ const asRequester = ({ requester }: { readonly requester: string }, principal: s
 const needs: { readonly [Name in CommandName]: Needs<Name> } = {
   registerBroker: clusterAction,
   heartbeat: clusterAction,
+  reportUnreachable: clusterAction,
   beginCluster: clusterAction,
   registerController: clusterAction,
   allocateProducerIds: clusterAction,

@@ -1,13 +1,13 @@
 import type { Cluster } from './cluster.ts'
 import type { ConfigsImage } from './configs.ts'
 
-/** The resource type of the balancer's rows in `configs`. Kafka has no such type, so the config operations refuse it. */
+/** The resource type of the rows of the balancer and of early fencings in `configs`. Kafka has no such type, so the config operations refuse it. */
 export const balancerResource = 110
 
 type Writable = Pick<Cluster, 'configs'>
 
 /** The rows of one resource name, with JSON values. */
-class BalancerRows<Value> {
+export class BalancerRows<Value> {
   readonly #resourceName: string
 
   constructor(resourceName: string) {

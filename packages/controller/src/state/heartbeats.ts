@@ -33,6 +33,8 @@ export interface Heard {
   readonly isHandingOver?: boolean
   /** When the heartbeat arrived that is moving its leaderships. */
   readonly movingSinceMs?: number | undefined
+  /** Identifies the prompt of `reportUnreachable` that it has not answered. */
+  readonly prompt?: number | undefined
 }
 
 /** Heartbeats by broker id. They are not logged: a thousand brokers would write five hundred records a second. */

@@ -78,6 +78,7 @@ export const inputs: {
   doubtReplicas: { ...broker, partitions: [] },
   reportLogEnds: { ...broker, logs: [] },
   adoptTopic: { topicId: 'K0nhSs5RSLy39-FQstbAow', name: 'adopted' },
+  reportUnreachable: { brokerId: 1, brokerEpoch: 0, peerId: 2, peerEpoch: 0 },
   fenceSilentBrokers: {},
   reportBalancerCopies: { brokerId: 1, brokerEpoch: 0, room: null, copies: [] },
   runBalancer: {},

@@ -1,12 +1,8 @@
 import { again, command, type Tx } from '@quorate/store/core'
 import { z } from 'zod'
-import { cluster } from '../../state/cluster.ts'
 import type { Settings } from '../settings.ts'
-import { heartbeats } from '../../state/heartbeats.ts'
-import { goOn, sweep } from './sweep.ts'
-import { sweeping } from '../../state/sweeps.ts'
-
-const parts = { ...cluster, heartbeats, sweeping }
+import { fence, fencing as parts } from './fence.ts'
+import { goOn } from './sweep.ts'
 
 /** Checks for expired brokers per session timeout. Time between a leader's last check and the end of its term is not counted. */
 const looksInSession = 40
@@ -49,12 +45,7 @@ export const fenceSilentBrokers = ({ sessionTimeoutMs, partitionsInTurn }: Setti
         tx.sweeping.seen = Array.from(tx.sweeps)
         return noteSilences(tx, up, sessionTimeoutMs)
       }
-      const { brokerEpoch } = broker
-      const heard = tx.heartbeats.get(broker.brokerId)!
-      tx.heartbeats.set(broker.brokerId, { ...heard, shutdownOffset: undefined, isHandingOver: false })
-      tx.BrokerRegistrationChange({ brokerId: broker.brokerId, brokerEpoch, fenced: true })
-      if (sweep(tx, { brokerId: broker.brokerId, cause: 'away' }, partitionsInTurn))
-        tx.sweeping.own.add(broker.brokerId)
+      fence(tx, broker, partitionsInTurn)
       return again
     },
     { every: sessionTimeoutMs / looksInSession },

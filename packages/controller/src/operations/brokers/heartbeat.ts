@@ -44,7 +44,8 @@ export const heartbeat = ({ partitionsInTurn, sessionTimeoutMs }: Settings) =>
       const isSwept = tx.sweeps.get(brokerId) !== undefined
       const isHandingOver =
         (asked.wantFence || asked.wantShutDown) && areOthersHeard(tx, brokerId, at.up - sessionTimeoutMs / 2)
-      const heard = { ...(tx.heartbeats.get(brokerId) ?? unheard), atMs: at.up, isOwn: true, isHandingOver }
+      const last = tx.heartbeats.get(brokerId) ?? unheard
+      const heard = { ...last, atMs: at.up, isOwn: true, isHandingOver, prompt: undefined }
       tx.heartbeats.set(brokerId, heard)
       // Later leaders must not count that missed time.
       tx.silences.delete(brokerId)
