@@ -13,7 +13,7 @@ import { type SuspendOptions, Suspensions } from './isr/suspensions.ts'
 import { Displacement } from './lifecycle/displacement.ts'
 import { LifecycleDriver, storeFailed } from './lifecycle/lifecycle-driver.ts'
 import type { BrokerStateName } from './lifecycle/lifecycle-state.ts'
-import { isHeartbeatWanted } from './lifecycle/heartbeat-wanted.ts'
+import { isPrompted, isShutdownWaiting } from './lifecycle/heartbeat-wanted.ts'
 import type { Registration } from './lifecycle/registration.ts'
 import { Gauges } from './observing/gauges.ts'
 import { type BrokerOptions, type ParsedBrokerOptions, parseBrokerOptions } from './options.ts'
@@ -334,6 +334,8 @@ export class ClusterBroker implements Broker {
     ].flatMap((one) => (one === undefined ? [] : this.#displacement.publisher(one)))
     const applier = deltaApplierReader({ brokerId, clock, publishers })
     const all: (InternalReader<Controller> | undefined)[] = [
+      // A slow publisher must not delay the heartbeat.
+      { name: 'prompts of the controller', read: ({ image }) => this.#answerPrompt(image) },
       isCaughtUp && { name: 'origin of the metadata', read: () => this.#beforePublishers() },
       this.#shards && {
         ...deltaApplierReader({
@@ -367,6 +369,10 @@ export class ClusterBroker implements Broker {
     const { store } = this.#options
     await store.barrier({ signal: this.#stopping.signal })
     return store.offset
+  }
+
+  #answerPrompt(image: ControllerImage): void {
+    if (isPrompted(this.id, image)) this.#driver.sendHeartbeat()
   }
 
   #beforePublishers(): void {
@@ -423,7 +429,7 @@ export class ClusterBroker implements Broker {
     this.#gauges.set('broker_followed_partitions', this.#partitions.size - led)
     this.#gauges.set('broker_under_replicated_partitions', this.#partitions.incompleteCount)
     this.#gauges.set('broker_degraded_partitions', this.#partitions.degradedCount)
-    if (isHeartbeatWanted(this.id, change)) this.#driver.sendHeartbeat()
+    if (isShutdownWaiting(change)) this.#driver.sendHeartbeat()
   }
 
   async #shutDown(given: Error | undefined): Promise<void> {

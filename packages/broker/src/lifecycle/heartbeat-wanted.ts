@@ -1,17 +1,17 @@
-import type { Controller } from '@quorate/controller'
+import type { Controller, ControllerImage } from '@quorate/controller'
 import type { Change } from '@quorate/store'
 
-/**
- * Whether the controller is waiting for a heartbeat of `brokerId`, which should then be sent before it is due:
- *
- * - the metadata records missed heartbeats of this broker, which a new controller has not heard from yet;
- * - another broker is shutting down, and may stop once all others have seen that it leads no partition.
- */
-export function isHeartbeatWanted(
-  brokerId: number,
-  { rows, image, reset }: Pick<Change<Controller>, 'rows' | 'image' | 'reset'>,
-): boolean {
-  if (image.silences.get(brokerId) !== undefined) return true
+/** Whether the controller has missed a heartbeat of `brokerId`, or has a report about it, and may fence it unless one comes now. */
+export function isPrompted(brokerId: number, { silences }: Pick<ControllerImage, 'silences'>): boolean {
+  return silences.get(brokerId) !== undefined
+}
+
+/** Whether a broker is shutting down, and may stop once the heartbeats of all others show that they have read `change`. */
+export function isShutdownWaiting({
+  rows,
+  image,
+  reset,
+}: Pick<Change<Controller>, 'rows' | 'image' | 'reset'>): boolean {
   if (reset) return false
   const isLeaving = (id: number): boolean => {
     const broker = image.brokers.get(id)

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { isHeartbeatWanted } from '../../src/lifecycle/heartbeat-wanted.ts'
+import { isPrompted, isShutdownWaiting } from '../../src/lifecycle/heartbeat-wanted.ts'
 
 const running = { inControlledShutdown: false, fenced: false }
 
@@ -13,5 +13,5 @@ for (const [name, silentId, other, isWanted] of [
   t.test(`a broker sends ${isWanted ? 'an' : 'no'} early heartbeat when ${name}`, async (t) => {
     const image = { silences: new Map([[silentId, { silentMs: 5_000 }]]), brokers: new Map([[2, other]]) }
     const change = { image, rows: { brokers: [{ key: 2 }], sweeps: [] }, reset: false }
-    t.equal(isHeartbeatWanted(1, change as never), isWanted)
+    t.equal(isPrompted(1, image as never) || isShutdownWaiting(change as never), isWanted)
   })
