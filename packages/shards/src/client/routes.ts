@@ -85,9 +85,13 @@ export class Routes {
     void this.#servers
       .locate({ topicName, partitionId }, route.address)
       .then(
-        ({ leader }) => {
+        ({ topicId, leader }) => {
           route.hasMoved = leader?.address !== route.address
-          if (route.hasMoved) this.forget(route)
+          if (!route.hasMoved || this.#routes.get(keyOf(route.shard)) !== route) return
+          this.forget(route)
+          // Another question might go to the silent server.
+          if (leader !== null && topicId === route.shard.topicId)
+            this.#routes.set(keyOf(route.shard), this.#routeTo(route.shard, leader.address))
         },
         // The request that waits has its own deadline.
         () => undefined,
@@ -127,13 +131,11 @@ export class Routes {
     const { topicId, leader } = await this.#locate({ topicName, partitionId })
     if (leader === null)
       throw new ShardError('SHARD_UNAVAILABLE', `${topicName}-${partitionId} has no leader`)
-    return {
-      shard: { topicName, partitionId, topicId },
-      address: leader.address,
-      clusterChanges: this.#clusterChanges,
-      hasMoved: false,
-      isBeingChecked: false,
-    }
+    return this.#routeTo({ topicName, partitionId, topicId }, leader.address)
+  }
+
+  #routeTo(shard: ShardAddress, address: Address): Route {
+    return { shard, address, clusterChanges: this.#clusterChanges, hasMoved: false, isBeingChecked: false }
   }
 }
 
