@@ -7,6 +7,7 @@ export type { ListenerFetch, PartitionFeed, Watched } from './replicas/listener-
 export { replicaProducers } from './replicas/replica-producers.ts'
 export { inspectPartitionLog } from './storage/inspect-log.ts'
 export { errorMessage } from './errors.ts'
+export { defaultSessionTimeoutMs } from './options.ts'
 export { forEach, Serial } from './serial.ts'
 export type { PartitionName } from './delta-applier/local-partitions.ts'
 export { type HostedServer, maxLagCheck, openHostedServer } from './shard-server.ts'

@@ -110,6 +110,7 @@ export interface BrokerOptions<
   readonly random?: Random
 }
 
+export const defaultSessionTimeoutMs = 9_000
 const milliseconds = number({ above: 0 })
 const endPoint = refined(
   onlyFields({
@@ -140,7 +141,7 @@ const optionsCheck = refined(
       publishers: withDefault(list(withMethods<DeltaPublisher>('publish')), []),
       readers: withDefault(list(withMethods<ChangeReader<Controller>>('read')), []),
       heartbeatIntervalMs: optional(milliseconds),
-      sessionTimeoutMs: withDefault(milliseconds, 9_000),
+      sessionTimeoutMs: withDefault(milliseconds, defaultSessionTimeoutMs),
       minRetryBackoffMs: withDefault(milliseconds, 100),
       maxRetryBackoffMs: withDefault(milliseconds, 1_000),
       initialRegistrationTimeoutMs: withDefault(milliseconds, 60_000),

@@ -21,6 +21,7 @@ import type { Controller } from '@quorate/controller'
 import { endPointOfAddress } from '@quorate/controller/internal'
 import type { Address, Authentication, Authorization, LoginCredentials, Transport } from '@quorate/transport'
 import type { z } from 'zod'
+import { checkPeerWatch, peerWatchChecks } from '../failover/options.ts'
 import type { ShardMetrics } from '../metrics.ts'
 import type { ShardStorage } from '../storage.ts'
 
@@ -65,6 +66,18 @@ export interface ServeShardsOptions<
   readonly credentials?: LoginCredentials
   /** The copies that run at once to one follower, apart from those that a request waits for. @default 8 */
   readonly maxCopiesPerFollower?: number
+  /**
+   * Has a killed server replaced within about half a second, instead of after its session. The server reports peers that refuse
+   * connections, and agrees to be fenced early itself, so **`broker.serving` is no lease**. Writes and reads stay linearizable.
+   * Set it on every server. It has no effect while any config enables unclean elections. @default false, or true with `peerTimeoutMs`
+   */
+  readonly watchesPeers?: boolean | undefined
+  /**
+   * Milliseconds of silence after which this server is fenced, if neither a peer nor the controller hears it. A longer pause of its
+   * process gives its running writes an unknown outcome. From 500 to 200,000, and below `sessionTimeoutMs`. It implies `watchesPeers`.
+   * @default a silent server keeps its session
+   */
+  readonly peerTimeoutMs?: number | undefined
   /** Receives `shardMetrics` and `brokerMetrics`. @default none */
   readonly metrics?: ShardMetrics
 }
@@ -98,6 +111,7 @@ const ownChecks = {
   authorization: optional(withMethods<Pick<Authorization, 'audit' | 'isAllowed'>>('isAllowed')),
   maxCopiesPerFollower: withDefault(integer(1), 8),
   metrics: optional(withMethods<ShardMetrics>('set')),
+  ...peerWatchChecks,
   ...portChecks,
 }
 const absent = matching<undefined>('absent', (given) => given === undefined)
@@ -123,6 +137,7 @@ export function parseOptions(caller: string, options: object): ParsedOptions {
     throw new TypeError(
       `${caller}: invalid options: listen has a wildcard, so advertised must give the address of this server`,
     )
+  checkPeerWatch(options)
   const others = Object.entries(options).filter(([name]) => !(name in ownChecks))
   return { ...own, others: Object.fromEntries(others) as ParsedOptions['others'] }
 }

@@ -6,6 +6,7 @@ import type { ShardErrorCode } from '../errors.ts'
 import { endExportApi, exportApi, importApi, locateApi, readApi, writeApi } from '../protocol/client-apis.ts'
 import { executeApi, queryApi, roomApi } from '../protocol/command-apis.ts'
 import { replicationApis } from '../protocol/replication-apis.ts'
+import { watchApi } from '../protocol/watch-api.ts'
 import type { ParsedOptions } from './options.ts'
 
 /** Any one of the operations suffices. */
@@ -31,7 +32,7 @@ const needs: ReadonlyMap<number, NeedsOf> = new Map([
   [locateApi.key, onTopic('read', 'write', 'describe')],
   ...[readApi, queryApi, exportApi, endExportApi].map(({ key }) => [key, onTopic('read')] as const),
   ...[writeApi, executeApi, importApi].map(({ key }) => [key, onTopic('write')] as const),
-  ...[...Object.values(replicationApis), roomApi].map(({ key }) => [key, clusterAction] as const),
+  ...[...Object.values(replicationApis), roomApi, watchApi].map(({ key }) => [key, clusterAction] as const),
 ])
 
 export function withNeeds(given: NonNullable<ParsedOptions['authorization']>): Authorization {

@@ -7,6 +7,7 @@ import { endPointOfAddress } from '@quorate/controller/internal'
 import { type Address, serveRpc } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { ShardError } from '../errors.ts'
+import { PeerWatch } from '../failover/peer-watch.ts'
 import { partitionOfKey } from '../format/keys.ts'
 import type { LeaderPorts } from '../leader/leader-ports.ts'
 import { type Limits, limitsOf } from '../limits.ts'
@@ -161,6 +162,9 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
     parts.add(calls)
     await parts.add(shards).openStored(hasLabel)
     parts.add(connections)
+    const { peerTimeoutMs, watchesPeers = peerTimeoutMs !== undefined } = options
+    const watching = { store, peerTimeoutMs, transport, credentials, clock, random, logger }
+    const peers = watchesPeers ? parts.add(new PeerWatch(watching)) : undefined
     const broker = (): Broker | undefined => (shutdown?.hasBegun === false ? server?.broker : undefined)
     const labelledClusterId = disk.label?.clusterId
     const clientPorts = {
@@ -182,6 +186,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
           ...clientHandlers(clientPorts),
           ...(extended?.handlers(clientPorts) ?? []),
           ...followerHandlers(() => server, shards, calls),
+          ...(peers?.handlers ?? []),
         ],
         ...(authentication && authorization && { authentication, authorization: withNeeds(authorization) }),
         maxInFlightRequests,
@@ -208,6 +213,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
       { disown: (partition) => shards.get(partition)?.replica.disown() },
     )
     server = hosted.server
+    peers?.start(server.broker)
     const canMove = (name: PartitionName): boolean => {
       const topic = store.image.topics.get(name.topicId)
       if (topic === undefined || !leads(name)) return false
@@ -215,7 +221,18 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
         partitionOf(name)!.isr.length > Number(configByTopic(store.image, 'min.insync.replicas')(topic.name))
       )
     }
-    shutdown = new Shutdown({ ...hosted, listener, shards, calls, parts, canMove, maxLagMs, clock, logger })
+    shutdown = new Shutdown({
+      ...hosted,
+      listener,
+      peers,
+      shards,
+      calls,
+      parts,
+      canMove,
+      maxLagMs,
+      clock,
+      logger,
+    })
     if (calls.failure !== undefined) shutdown.fail(calls.failure)
     warnIfLessSecured(options, logger)
     const close: ShardService['close'] = ({ controlled = true } = {}) => shutdown!.close(controlled)

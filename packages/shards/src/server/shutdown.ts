@@ -2,6 +2,7 @@ import type { Clock, Closers, Logger } from '@quorate/base'
 import { within } from '@quorate/base/internal'
 import type { HostedServer, PartitionName } from '@quorate/broker/internal'
 import type { RpcServer } from '@quorate/transport'
+import type { PeerWatch } from '../failover/peer-watch.ts'
 import { keyOf } from '../format/keys.ts'
 import type { Shard } from '../leader/shard.ts'
 import { type StorageCalls, storageFailed } from '../replica/storage-calls.ts'
@@ -9,6 +10,7 @@ import type { LocalShards } from './local-shards.ts'
 
 interface ShutdownPorts extends HostedServer {
   readonly listener: RpcServer
+  readonly peers: PeerWatch | undefined
   readonly shards: LocalShards
   readonly calls: StorageCalls
   /** Closes the listener, then the replicas, and then the disk's lock. */
@@ -60,12 +62,12 @@ export class Shutdown {
   }
 
   async #closeInOrder(controlled: boolean): Promise<void> {
-    const { server, listener, parts, clock } = this.#ports
+    const { server, parts } = this.#ports
     if (controlled && this.#failing === undefined) await this.#finishRequests()
     await this.#failing
     await server.close({ controlled })
     this.#abandonAll(closing)
-    if (controlled) await within(clock, maxDrainMs, listener.drain())
+    if (controlled) await this.#drain()
     await parts.closeAll()
   }
 
@@ -88,13 +90,19 @@ export class Shutdown {
   async #handOver(): Promise<void> {
     const { server, listener, clock } = this.#ports
     try {
-      await within(clock, maxDrainMs, listener.drain())
+      await this.#drain()
       await listener.close()
     } finally {
       // Without it, the shards would wait for this server's session to expire.
       await within(clock, maxDrainMs, server.close())
       await server.close({ controlled: false })
     }
+  }
+
+  #drain(): Promise<unknown> {
+    const { listener, peers, clock } = this.#ports
+    peers?.stop()
+    return within(clock, maxDrainMs, listener.drain())
   }
 
   #abandonAll(cause: Error): void {
