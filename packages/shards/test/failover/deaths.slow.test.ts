@@ -121,6 +121,8 @@ t.test('a server answers a prompt while its publisher hangs', async (t) => {
 t.test('a server closes without waiting for the requests that it holds, and leaves no timer', async (t) => {
   const servers = await Servers.open(t)
   const { clock } = servers.cluster
+  // The others do not learn that it has left, and keep their requests open.
+  servers.cluster.cutOff(11, 12)
   const startMs = clock.now()
   await servers.stop(13)
   t.ok(clock.now() - startMs < 500)

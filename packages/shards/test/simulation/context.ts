@@ -20,6 +20,7 @@ export async function repair(context: Context): Promise<void> {
   const { system, machines, clients, slow, profile } = context
   system.cluster.network.heal()
   system.isolated.clear()
+  system.firewall.clear()
   slow.clear()
   for (const { disturbances } of system.storages.values()) disturbances.repair()
   for (const database of system.databases.values()) database.isLow = false

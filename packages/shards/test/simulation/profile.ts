@@ -14,6 +14,7 @@ export interface Profile {
   readonly controllers: number
   readonly hasBalancer: boolean
   readonly maxCopiesPerFollower: number
+  readonly watching: { readonly watchesPeers: boolean; readonly peerTimeoutMs?: number }
   readonly limits: Partial<Limits>
 }
 
@@ -27,6 +28,12 @@ export function drawProfile(random: SeededRandom, hasTables: boolean): Profile {
     controllers: random.chance(0.25) ? 3 : 1,
     hasBalancer: random.chance(0.8),
     maxCopiesPerFollower: random.pick([1, 8]),
+    watching: random.pick([
+      { watchesPeers: false },
+      { watchesPeers: true },
+      { watchesPeers: true },
+      { watchesPeers: true, peerTimeoutMs: 600 },
+    ]),
     // A retained group counts about 500 bytes, or twice that with tables, a mark in a snapshot 12, and a waiting request 2,000.
     limits: {
       ...(random.chance(0.6) && { recentBytes: random.pick([1_500, 4_000]) * (hasTables ? 2 : 1) }),

@@ -12,12 +12,14 @@ import { Machines } from '../../../broker/test/shards/simulation/machines.ts'
 import { Risk } from '../../../broker/test/shards/simulation/risk.ts'
 import { Run } from '../../../broker/test/shards/simulation/run.ts'
 import { TestCluster } from '../../../broker/test/support/cluster.ts'
+import { earlyFencings } from '../../../controller/src/state/early-fencings.ts'
 import { keyOf } from '../../src/format/keys.ts'
 import { Clients } from './clients.ts'
 import { type Context, ids, repair } from './context.ts'
 import { damages } from './faults/damages.ts'
 import { disks } from './faults/disks.ts'
 import { operations } from './faults/operations.ts'
+import { verdicts } from './faults/verdicts.ts'
 import type { Observer } from './observer.ts'
 import { drawProfile } from './profile.ts'
 import { bursts } from './scenarios/bursts.ts'
@@ -44,6 +46,7 @@ const packageFaults: Faults<Context> = {
   ...damages,
   ...disks,
   ...operations,
+  ...verdicts,
 }
 
 /**
@@ -103,7 +106,7 @@ export async function simulate(
   if (named !== undefined) await runScenario(context, observer, ...named)
   await injectFaults(context, observer)
   await checkRecovery(context)
-  const result = { ...counts }
+  const result: typeof counts = { ...counts, 'early fencings': earlyFencings.get(cluster.image)?.count ?? 0 }
   await clock.settle(clients.close())
   await system.kill(...system.servers.keys())
   await run.pass(0)

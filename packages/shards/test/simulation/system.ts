@@ -7,6 +7,7 @@ import { withDefinition } from '../../src/built-in/serve-definition.ts'
 import { keyOf } from '../../src/format/keys.ts'
 import { compareVersions, type ShardName, type ShardService } from '../../src/index.ts'
 import { serveOn } from '../../src/server/serve-shards.ts'
+import { Firewall } from '../support/firewall.ts'
 import { change, query, type Stored } from '../support/memory-storage.ts'
 import type { DiskFaults } from './disturbances.ts'
 import type { Observer } from './observer.ts'
@@ -36,6 +37,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
   readonly hasTables: boolean
   readonly wires: Wires
   readonly clocks = new WallClocks()
+  readonly firewall = new Firewall()
   readonly diskFaults: DiskFaults = {
     share: 0,
     syncMs: 0,
@@ -173,9 +175,10 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       clock: this.clocks.of(machine, options.clock!),
       path: 'disk',
       listen: `broker-${machine}:1`,
-      transport: this.wires.transport(machine),
+      transport: this.firewall.around(machine, this.wires.transport(machine)),
       maxLagMs,
       maxCopiesPerFollower,
+      ...this.#profile.watching,
       logger: this.#loggerOf(machine),
       publishers: [{ name: 'slow', publish }],
     }

@@ -4,8 +4,6 @@ type Rule = (from: number, to: number) => boolean
 
 /** Refuses connections between machines, as a firewall or a stopped proxy does. An address has the number of its machine. */
 export class Firewall {
-  /** The attempts that it has refused. */
-  refusals = 0
   readonly #rules = new Set<Rule>()
   readonly #open = new Map<Connection, readonly [from: number, to: number]>()
 
@@ -27,7 +25,6 @@ export class Firewall {
         const to = Number(/\d+/.exec(address)![0])
         const connection = await inner.connect(address, options)
         if ([...this.#rules].some((rule) => rule(from, to))) {
-          this.refusals += 1
           await connection.close()
           throw new TransportError('TRANSPORT_REFUSED', `the firewall refuses ${address}`)
         }
