@@ -88,6 +88,9 @@ if (name === 'distance') {
   if (values.only !== undefined && !parts.includes(values.only))
     fail(`--only takes a part of the benchmark "bursts": ${parts.join(', ')}`)
   if (values.only === 'small' && values.release === undefined) fail('--only small needs --release')
+} else if (name === 'shards') {
+  if (values.only !== undefined && values.only !== 'failover')
+    fail('--only takes "failover", of the benchmark "shards"')
 } else if (name === 'kafka' && values.only !== undefined) {
   if (values.release === undefined || !['100', '1024'].includes(values.only))
     fail('--only takes a record size of 100 or 1024 bytes, of the benchmark "kafka" with --release')
@@ -122,7 +125,8 @@ if (!values.json) process.stdout.write(`${formatTable(rows)}\n`)
 if (values.plot) {
   const { publish } = await import('./report/publish.ts')
   const given = process.argv.slice(2).map((word) => (word === values.release ? 'PATH' : word))
-  publish(name, `pnpm bench ${given.join(' ')}`, rows, name === 'headline' ? only : undefined)
+  for (const [group, own] of Map.groupBy(rows, (row) => row.group))
+    publish(name, `pnpm bench ${given.join(' ')}`, own, name === 'headline' ? only : group)
 }
 
 function fail(message: string): never {

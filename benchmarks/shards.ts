@@ -8,6 +8,7 @@ import type { ProxyOperations } from './distance/proxy.ts'
 import { type Site, startEtcd } from './distance/systems.ts'
 import { buildPeer, loadableBy, startPeer } from './quorum/go-peer.ts'
 import { startShard, timeoutMs } from './shards/cluster.ts'
+import { failoverRows } from './shards/failover.ts'
 import { type Benchmark, paired, repeated } from './table.ts'
 
 const writes = { name: 'writes, 64 callers', inFlight: 64, reads: false }
@@ -45,9 +46,11 @@ const valueBytes = 256
 /** After this much load, the shards delete as many receipts as they store. */
 const expirySeconds = timeoutMs / 1_000 + 65
 
-export const benchmark: Benchmark = async function* ({ runs, seconds }) {
+export const benchmark: Benchmark = async function* ({ runs, seconds, only }) {
   const program = findEtcd()
   if (program === undefined) throw new Error('this benchmark needs etcd')
+  yield* failoverRows(runs, program)
+  if (only === 'failover') return
   await using outer = new AsyncDisposableStack()
   const root = mkdtempSync(join(tmpdir(), 'bench-shards-'))
   outer.defer(() => rmSync(root, { recursive: true, force: true }))

@@ -15,6 +15,8 @@ export interface Row {
   readonly target?: number
   /** What the ratio must be to keep it. @default 'at least' */
   readonly promise?: 'at least' | 'at most'
+  /** Names its table, on a page that has several. @default the benchmark's own */
+  readonly group?: string
 }
 
 /** A row with its verdict, as `--json` prints it. */
@@ -46,7 +48,7 @@ export interface BenchmarkOptions {
   readonly release?: string | undefined
   /** Selects one row of the benchmark "instructions". */
   readonly path?: string | undefined
-  /** Select one number of partitions, one system and one part of the benchmark "partitions". "distance", "headline" and "kafka" have parts too. */
+  /** Select one number of partitions, one system and one part of the benchmark "partitions". "distance", "headline", "kafka" and "shards" have parts too. */
   readonly size?: number | undefined
   readonly system?: string | undefined
   readonly only?: string | undefined

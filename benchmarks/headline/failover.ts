@@ -42,7 +42,7 @@ function failoverMs(start: (site: Site) => Promise<System>, signal: NodeJS.Signa
 }
 
 /** The writes overlap, because one that was forwarded to the old leader can wait for seconds after the election. */
-async function untilCommitMs(system: System, index: number): Promise<number> {
+export async function untilCommitMs(system: Pick<System, 'write'>, index: number): Promise<number> {
   const startMs = performance.now()
   let committedMs: number | undefined
   let cause: unknown
