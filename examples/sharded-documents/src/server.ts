@@ -20,6 +20,7 @@ await using server = await serveShards({
   storage,
   failed: storage.failed,
   sessionTimeoutMs,
+  watchesPeers: true,
   logger: { debug: () => undefined, info: print, warn: print, error: print },
 })
 await server.broker.ready()

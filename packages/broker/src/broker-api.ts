@@ -15,8 +15,8 @@ export interface Broker extends AsyncDisposable {
   readonly replicas: Replicas | undefined
   /**
    * Whether it may serve clients: it is unfenced, and the controller has answered a heartbeat within `sessionTimeoutMs`. An
-   * isolated broker therefore stops serving before the controller fences it. A move or a preferred election does not wait for
-   * that, so a read that must not be stale calls `store.barrier()` before it checks the leader in `store.image`.
+   * isolated broker therefore stops serving before the controller fences it, unless it belongs to `serveShards` with `watchesPeers`.
+   * A move or a preferred election does not wait for that either, so a read that must not be stale calls `store.barrier()` before it checks the leader in `store.image`.
    */
   readonly serving: boolean
   /**
@@ -69,7 +69,7 @@ export interface Broker extends AsyncDisposable {
    *
    * By default it first asks the controller to move its leaderships to other brokers. That takes at most
    * `controlledShutdownTimeoutMs`, or half a second if no controller quorum is running. With `controlled: false` it stops at
-   * once, even during a controlled shutdown, and the controller fences it when its session expires.
+   * once, even during a controlled shutdown, and the controller fences it when its session expires, or when its peers report it.
    */
   close(options?: { readonly controlled?: boolean }): Promise<void>
 }

@@ -33,7 +33,7 @@ export interface Heard {
   readonly isHandingOver?: boolean
   /** When the heartbeat arrived that is moving its leaderships. */
   readonly movingSinceMs?: number | undefined
-  /** Identifies the prompt of `reportUnreachable` that it has not answered. */
+  /** Identifies the prompt of `reportUnreachable` that it has not answered. @internal */
   readonly prompt?: number | undefined
 }
 
