@@ -142,5 +142,8 @@ export class WatchDriver {
 function isTurnedAway(error: unknown): boolean {
   const code = errorCode(error)
   if (code === 'STORE_UPGRADE_PENDING') return (error as StoreError).details['reason'] === 'older-definition'
-  return code === 'STORE_COMMAND_UNKNOWN' || code === 'STORE_NOT_AUTHORIZED'
+  // A `commandNeeds` that throws for a command which it does not know fails the command.
+  return (
+    code === 'STORE_COMMAND_FAILED' || code === 'STORE_COMMAND_UNKNOWN' || code === 'STORE_NOT_AUTHORIZED'
+  )
 }

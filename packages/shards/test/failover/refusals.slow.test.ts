@@ -8,7 +8,7 @@ const warned = (servers: Servers) =>
     .map(({ broker }) => broker!)
     .toSorted((a, b) => a - b)
 
-for (const code of ['STORE_COMMAND_UNKNOWN', 'STORE_NOT_AUTHORIZED', undefined] as const)
+for (const code of ['STORE_COMMAND_UNKNOWN', undefined] as const)
   t.test(
     `after ${code ?? 'a store without the command'}, the session applies, and each server warns once`,
     async (t) => {

@@ -1,4 +1,5 @@
 // Virtual time.
+import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { silentLogger } from '@quorate/base'
 import { openStore } from '@quorate/store'
@@ -13,9 +14,13 @@ const authorization = {
   isAllowed: ({ api }: { api: string }) => api !== 'reportUnreachable',
 }
 
+const onlyKnown = ({ command }: { command: string }) =>
+  command in older ? [need] : assert.fail('unknown command')
+
 for (const [name, definition, more] of [
   ['lacks', older, {}],
   ['denies', metadata, { authorization }],
+  ['has no rule for', metadata, { authorization: { ...authorization, commandNeeds: onlyKnown } }],
 ] as const)
   t.test(
     `if the controller ${name} the command, the session applies, and each server tries and warns once`,
