@@ -1,5 +1,5 @@
 import { errorCode, silentLogger, sleep } from '@quorate/base'
-import type { BrokerOptions, DiskLabel } from '@quorate/broker'
+import type { BrokerOptions, ControllerChannel, DiskLabel } from '@quorate/broker'
 import type { LoginCredentials } from '@quorate/transport'
 import type { Test } from 'tap'
 import { TestCluster } from '../../../broker/test/support/cluster.ts'
@@ -13,7 +13,7 @@ export const ids = [11, 12, 13]
 export const sessionMs = 9_000
 
 export type ServerOptions = Partial<ServeShardsOptions<string, null>>
-type Store = BrokerOptions['store']
+type Store = ControllerChannel
 
 interface Options {
   /** For each machine. @default `watchesPeers` */

@@ -28,7 +28,7 @@ export const verdicts: Faults<Context> = {
     const { reportUnreachable } = cluster.process(1).store.attempt
     await run.settle(
       reportUnreachable(report).then(
-        (first) => first instanceof Refusal || reportUnreachable({ ...report, ...first }),
+        async (first) => first instanceof Refusal || reportUnreachable({ ...report, ...first }),
       ),
     )
   },
