@@ -273,6 +273,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'limits.ts',
     'format',
     'protocol',
+    'failover',
     'replica',
     'leader',
     'server',
