@@ -63,19 +63,24 @@ function failoverMs(start: (site: Site) => Promise<Started>, signal: NodeJS.Sign
     await using stack = new AsyncDisposableStack()
     const system = await start({ directory, stack, route: async (address) => address })
     stack.defer(() => load.abort())
-    const leader = await system.leaderIndex()
-    if (leader === -1) throw new Error('a system has lost its leader; the machine is too busy')
-    const follower = (leader + 1) % 3
+    const first = await leaderOf(system)
     // The writes that the fault interrupts may fail.
     const writeOn = async (key: number): Promise<void> => {
-      while (!load.signal.aborted) await system.write(follower, key).catch(() => sleep(10))
+      while (!load.signal.aborted) await system.write((first + 1) % 3, key).catch(() => sleep(10))
     }
     for (let key = 0; key < callers; key++) void writeOn(key)
     // The fault must not fall in step with a heartbeat.
     await sleep(1_000 + 2_000 * Math.random())
+    const leader = await leaderOf(system)
     process.kill(system.pids[leader]!, signal)
-    return await untilCommitMs(system, follower)
+    return await untilCommitMs(system, (leader + 1) % 3)
   }, besideRepository)
+}
+
+async function leaderOf(system: Started): Promise<number> {
+  const index = await system.leaderIndex()
+  if (index === -1) throw new Error('a system has lost its leader; the machine is too busy')
+  return index
 }
 
 /** Three servers. The controller and the client run in this process, and all writes go to the shard that a fencing moves last. */
