@@ -31,9 +31,9 @@ export const brokerBugs: readonly PlantedBug[] = [
     package: 'controller',
     edits: [
       {
-        file: 'operations/brokers/fence-silent-brokers.ts',
-        find: "if (sweep(tx, { brokerId: broker.brokerId, cause: 'away' }, partitionsInTurn))",
-        replace: 'if (sweep === undefined)',
+        file: 'operations/brokers/fence.ts',
+        find: "sweep(tx, { brokerId, cause: 'away' }, most)",
+        replace: 'sweep === undefined',
       },
     ],
   },
