@@ -1,6 +1,7 @@
 /** The time from the death of a leader to the next write, under writes. Each fault meets a new cluster. */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { crc32 } from 'node:zlib'
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { controller } from '@quorate/controller'
@@ -12,8 +13,9 @@ import { untilCommitMs } from '../headline/failover.ts'
 import { besideRepository, inDirectory } from '../report/in-directory.ts'
 import { median, paired, repeated, type Row } from '../table.ts'
 import { makeCredentials } from '../transport/credentials.ts'
+import { valuesIn } from './definition.ts'
 import { clientOptionsOf, type Link } from './links.ts'
-import type { WatchingTask } from './watching-server.ts'
+import type { ServerTask } from './server.ts'
 
 type Started = Omit<System, 'read'>
 
@@ -97,33 +99,33 @@ async function startShards(
   const servers = await Array.fromAsync(ids, () => freeAddress())
   const processes = ids.map((id, index) => {
     const home = join(directory, `server-${id}`)
-    const task: WatchingTask = {
+    const task: ServerTask = {
       id,
       peers,
       listen: servers[index]!,
       path: join(home, 'data'),
+      shards,
       link,
       peerTimeoutMs,
     }
-    return stack.use(new Process(join(import.meta.dirname, 'watching-server.ts'), home, { task }))
+    return stack.use(new Process(join(import.meta.dirname, 'server.ts'), home, { task }))
   })
   await Promise.all(processes.map((one) => one.start()))
-  const configs = [{ name: 'min.insync.replicas', value: '2' }]
-  await voter.execute.createTopics({
-    topics: [{ name: 'values', numPartitions: shards, replicationFactor: 3, configs }],
-  })
-  const client = stack.use(connectShards({ servers, ...clientOptionsOf(link) }))
-  const write = (partitionId: number, key: number) =>
-    client.write({ topicName: 'values', partitionId }, { id: `key-${key}`, text: 'v'.repeat(100) })
+  const definition = valuesIn(shards)
+  await voter.execute.createTopics({ topics: [definition.topic] })
+  const client = stack.use(connectShards(definition, { servers, ...clientOptionsOf(link) }))
+  const keys = new Map<number, string>()
+  for (let index = 0; keys.size < shards; index++) keys.set(crc32(`key-${index}`) % shards, `key-${index}`)
+  const write = (shard: number) => client.execute.put(keys.get(shard)!, { text: 'v'.repeat(100) })
   const unwritten = Array.from({ length: shards }).keys()
   const fill = async (): Promise<void> => {
     for (const partitionId of unwritten)
-      await eventually('a shard takes a write', () => write(partitionId, 0).then(() => true))
+      await eventually('a shard takes a write', () => write(partitionId).then(() => true))
   }
   await Promise.all(Array.from({ length: 64 }, fill))
   return {
     pids: processes.map(({ pid }) => pid),
     leaderIndex: async () => ids.indexOf([...voter.image.partitions].at(-1)!.leader),
-    write: (_, key) => write(shards - 1, key),
+    write: () => write(shards - 1),
   }
 }

@@ -69,7 +69,7 @@ export interface ServeShardsOptions<
   /**
    * Has a killed server replaced within about half a second, instead of after its session. The server reports peers that refuse
    * connections, and agrees to be fenced early itself, so **`broker.serving` is no lease**. Writes and reads stay linearizable.
-   * Set it on every server. It has no effect while any config enables unclean elections. @default false, or true with `peerTimeoutMs`
+   * Set it on every server. It has no effect while any config enables unclean elections. @default true with a definition or `peerTimeoutMs`
    */
   readonly watchesPeers?: boolean | undefined
   /**

@@ -162,7 +162,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
     parts.add(calls)
     await parts.add(shards).openStored(hasLabel)
     parts.add(connections)
-    const { peerTimeoutMs, watchesPeers = peerTimeoutMs !== undefined } = options
+    const { peerTimeoutMs, watchesPeers = extension !== undefined || peerTimeoutMs !== undefined } = options
     const watching = { store, peerTimeoutMs, transport, credentials, clock, random, logger }
     const peers = watchesPeers ? parts.add(new PeerWatch(watching)) : undefined
     const broker = (): Broker | undefined => (shutdown?.hasBegun === false ? server?.broker : undefined)
