@@ -87,12 +87,15 @@ export class WatchDriver {
       logger.debug({ peerId, code, err }, `cannot watch server ${peerId}`)
       // During its own backoff, the client would repeat this error without a new attempt.
       void this.#disconnect()
-      if (code === 'RPC_NOT_AUTHORIZED')
+      // A login that has expired is renewed on the next connection.
+      const isDenied =
+        code === 'RPC_NOT_AUTHORIZED' || (code === 'RPC_NOT_AUTHENTICATED' && credentials === undefined)
+      if (isDenied)
         onRefusal(
           'peer',
           `server ${peerId} denies the request WatchServer, which needs clusterAction: ${errorMessage(err)}`,
         )
-      if (code === 'RPC_NOT_AUTHORIZED' || code === 'RPC_UNKNOWN_API') return { type: 'declined' }
+      if (isDenied || code === 'RPC_UNKNOWN_API') return { type: 'declined' }
       return { type: code === 'TRANSPORT_REFUSED' ? 'refused' : 'failed' }
     }
   }

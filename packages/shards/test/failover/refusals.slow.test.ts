@@ -8,6 +8,16 @@ const warned = (servers: Servers) =>
     .map(({ broker }) => broker!)
     .toSorted((a, b) => a - b)
 
+const credentials = {
+  mechanism: 'ANY',
+  begin: () => async (message?: Uint8Array) => (message === undefined ? new Uint8Array() : undefined),
+}
+const authentication = {
+  mechanisms: [
+    { name: 'ANY', begin: () => async () => ({ message: new Uint8Array(), principal: 'User:any' }) },
+  ],
+}
+
 for (const code of ['STORE_COMMAND_UNKNOWN', undefined] as const)
   t.test(
     `after ${code ?? 'a store without the command'}, the session applies, and each server warns once`,
@@ -30,25 +40,27 @@ t.test('a server whose request is denied warns once, and asks no peer twice', as
   const asked: unknown[] = []
   const isAllowed = ({ api, operation }: { api: string; operation: string }) =>
     api !== 'WatchServer' || !asked.push(operation)
-  const credentials = {
-    mechanism: 'ANY',
-    begin: () => async (message?: Uint8Array) => (message === undefined ? new Uint8Array() : undefined),
-  }
-  const secured = {
-    watchesPeers: true,
-    authentication: {
-      mechanisms: [
-        { name: 'ANY', begin: () => async () => ({ message: new Uint8Array(), principal: 'User:any' }) },
-      ],
-    },
-    credentials,
-    authorization: { isAllowed },
-  }
+  const secured = { watchesPeers: true, authentication, credentials, authorization: { isAllowed } }
   const servers = await Servers.open(t, { server: () => secured, credentials })
   await servers.pass(30_000)
   await servers.kill(11)
   t.ok((await servers.until(() => servers.partition.leader !== 11)) > sessionMs - 2_000)
   t.same([warned(servers), asked], [ids, Array(6).fill('clusterAction')])
+})
+
+t.test('a server without credentials for its peers warns once, and asks no peer twice', async (t) => {
+  // Shards with one replica need no login between the servers.
+  const secured = { watchesPeers: true, authentication, authorization: { isAllowed: () => true } }
+  const servers = await Servers.open(t, {
+    server: () => secured,
+    credentials,
+    replicas: [11],
+    configs: { 'min.insync.replicas': '1' },
+  })
+  let frames = 0
+  servers.cluster.network.inspect({ label: ({ from }) => void (from.startsWith('server-') && frames++) })
+  await servers.pass(30_000)
+  t.same([warned(servers), frames], [ids, 0])
 })
 
 t.test('options that could have no effect are refused', async (t) => {
