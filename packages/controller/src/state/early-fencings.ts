@@ -4,6 +4,8 @@ import { BalancerRows } from './balancer-rows.ts'
 export interface EarlyFencing {
   readonly brokerId: number
   readonly reporterId: number
+  /** Of the controller that has fenced it. */
+  readonly term: number
 }
 
 /** All early fencings of the cluster, and the last few, oldest first. */

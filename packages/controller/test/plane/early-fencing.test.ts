@@ -119,7 +119,20 @@ t.test('each early fencing is logged once with its reporter, and counted', async
       { lines: [], count: 2 },
     ],
   )
+  cluster.failOver()
   t.same(health(earlyFencingHealth()), { lines: [], count: 2 }, 'a restarted controller only counts them')
+})
+
+t.test('a restarted controller logs what it has decided before its first check', async (t) => {
+  const { cluster, report, health, configure } = watched()
+  report(report(), 2)
+  cluster.failOver()
+  cluster.beat(1)
+  report(report(), 3)
+  cluster.beat(1)
+  configure(2, 'a', 'true')
+  report(report())
+  t.same(health(earlyFencingHealth()).lines, [{ brokerId: 1, reporterId: 3 }, { topicName: 'a' }])
 })
 
 for (const [resourceType, resourceName, topicName] of [
@@ -154,7 +167,7 @@ t.test('its rows have format 1', async (t) => {
     ]),
     [
       ['early-fencing-off', '', '{"term":1,"topicName":"a"}'],
-      ['early-fencings', '', '{"count":1,"last":[{"brokerId":1,"reporterId":2}]}'],
+      ['early-fencings', '', '{"count":1,"last":[{"brokerId":1,"reporterId":2,"term":1}]}'],
     ],
   )
 })

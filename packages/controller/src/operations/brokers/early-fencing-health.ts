@@ -6,13 +6,14 @@ import { earlyFencingOff, earlyFencings } from '../../state/early-fencings.ts'
 /** Logs and counts the results of `reportUnreachable`, for one node. It reads committed rows, because a command cannot log. */
 export function earlyFencingHealth(): HealthCheck<typeof cluster> {
   let known: { readonly count: number; readonly offTerm: number | undefined } | undefined
-  return ({ image, logger = silentLogger }) => {
+  return ({ image, isLeader, term, logger = silentLogger }) => {
     // A definition may have this table under another name.
     if (!('configs' in image)) return { gauges: [], troubles: [] }
     const { count = 0, last = [] } = earlyFencings.get(image) ?? {}
     const off = earlyFencingOff.get(image)
-    // What happened before this node started is no news.
-    known ??= { count, offTerm: off?.term }
+    // What happened before this node started is no news. But it may have led for up to a second before its first check.
+    const isOwn = (row: { readonly term: number }): boolean => isLeader && row.term === term
+    known ??= { count: count - last.filter(isOwn).length, offTerm: off && !isOwn(off) ? off.term : undefined }
     for (const { brokerId, reporterId } of count > known.count ? last.slice(known.count - count) : [])
       logger.warn(
         { brokerId, reporterId },

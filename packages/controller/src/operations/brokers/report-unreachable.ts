@@ -46,14 +46,15 @@ export const reportUnreachable = ({ partitionsInTurn }: Settings) =>
     const heard = tx.heartbeats.get(peerId)!
     const isUnanswered = prompt !== undefined && prompt === heard.prompt
     const topicName = uncleanConfig(tx, isUnanswered)
+    // The term is not part of the store's public types.
+    const term = Reflect.get(at, 'term') as number
     if (topicName !== undefined) {
-      // The term is not part of the store's public types.
-      earlyFencingOff.set(tx, '', { term: Reflect.get(at, 'term') as number, topicName })
+      earlyFencingOff.set(tx, '', { term, topicName })
       return done
     }
     if (isUnanswered) {
       earlyFencingOff.delete(tx)
-      note(tx, { brokerId: peerId, reporterId: brokerId })
+      note(tx, { brokerId: peerId, reporterId: brokerId, term })
       return fence(tx, peer, partitionsInTurn) ? again : done
     }
     // A new controller prompts again, because the peer may have answered the previous one.
