@@ -5,7 +5,7 @@ import { crc32 } from 'node:zlib'
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { controller } from '@quorate/controller'
-import { connectShards } from '@quorate/shards'
+import { connectDefinition } from '@quorate/shards'
 import { openStore } from '@quorate/store'
 import { eventually, Process } from '@quorate/testkit'
 import { type Site, startEtcd, type System } from '../distance/systems.ts'
@@ -113,7 +113,7 @@ async function startShards(
   await Promise.all(processes.map((one) => one.start()))
   const definition = valuesIn(shards)
   await voter.execute.createTopics({ topics: [definition.topic] })
-  const client = stack.use(connectShards(definition, { servers, ...clientOptionsOf(link) }))
+  const client = stack.use(connectDefinition(definition, { servers, ...clientOptionsOf(link) }))
   const keys = new Map<number, string>()
   for (let index = 0; keys.size < shards; index++) keys.set(crc32(`key-${index}`) % shards, `key-${index}`)
   const write = (shard: number) => client.execute.put(keys.get(shard)!, { text: 'v'.repeat(100) })

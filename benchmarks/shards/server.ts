@@ -25,6 +25,6 @@ const server = await (shards === undefined
   ? Documents.open(task.path).then((storage) =>
       serveShards({ ...task, store, change, query, storage, failed: storage.failed }),
     )
-  : serveShards(valuesIn(shards), { ...task, ...(await serverOptionsOf(link)), store }))
+  : serveDefinition(valuesIn(shards), { ...task, ...(await serverOptionsOf(link)), store }))
 await server.broker.ready()
 serve({})

@@ -15,7 +15,7 @@ export interface Broker extends AsyncDisposable {
   readonly replicas: Replicas | undefined
   /**
    * Whether it may serve clients: it is unfenced, and the controller has answered a heartbeat within `sessionTimeoutMs`. An
-   * isolated broker therefore stops serving before the controller fences it, unless it belongs to `serveShards` with `watchesPeers`.
+   * isolated broker therefore stops serving before the controller fences it, unless it is a server of `shards` with `watchesPeers`.
    * A move or a preferred election does not wait for that either, so a read that must not be stale calls `store.barrier()` before it checks the leader in `store.image`.
    */
   readonly serving: boolean
@@ -60,7 +60,7 @@ export interface Broker extends AsyncDisposable {
   /**
    * Resolves with the error that stopped the broker, after it has released its resources: BROKER_REGISTRATION_REFUSED,
    * BROKER_REGISTRATION_TIMEOUT, BROKER_STORE_FAILED, BROKER_STORAGE_FAILED, BROKER_STORAGE_MISMATCH, INVARIANT_BROKEN or, with
-   * `isCaughtUp`, BROKER_METADATA_RESTORED. For `serveShards`, also the error of its option `failed`. It stays pending after `close`.
+   * `isCaughtUp`, BROKER_METADATA_RESTORED. In `shards`, also the failure of the storage. It stays pending after `close`.
    */
   readonly failed: Promise<Error>
 

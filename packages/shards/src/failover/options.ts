@@ -14,16 +14,15 @@ interface Given {
 }
 
 /** @throws TypeError for a `peerTimeoutMs` that could have no effect */
-export function checkPeerWatch({
-  watchesPeers,
-  peerTimeoutMs,
-  sessionTimeoutMs = defaultSessionTimeoutMs,
-}: Given): void {
+export function checkPeerWatch(
+  caller: string,
+  { watchesPeers, peerTimeoutMs, sessionTimeoutMs = defaultSessionTimeoutMs }: Given,
+): void {
   if (peerTimeoutMs === undefined) return
   if (watchesPeers === false)
-    throw new TypeError('serveShards: invalid options: peerTimeoutMs needs watchesPeers')
+    throw new TypeError(`${caller}: invalid options: peerTimeoutMs needs watchesPeers`)
   if (peerTimeoutMs >= sessionTimeoutMs)
     throw new TypeError(
-      `serveShards: invalid options: peerTimeoutMs must be below sessionTimeoutMs, which is ${sessionTimeoutMs}`,
+      `${caller}: invalid options: peerTimeoutMs must be below sessionTimeoutMs, which is ${sessionTimeoutMs}`,
     )
 }

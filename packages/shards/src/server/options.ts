@@ -137,7 +137,7 @@ export function parseOptions(caller: string, options: object): ParsedOptions {
     throw new TypeError(
       `${caller}: invalid options: listen has a wildcard, so advertised must give the address of this server`,
     )
-  checkPeerWatch(options)
+  checkPeerWatch(caller, options)
   const others = Object.entries(options).filter(([name]) => !(name in ownChecks))
   return { ...own, others: Object.fromEntries(others) as ParsedOptions['others'] }
 }

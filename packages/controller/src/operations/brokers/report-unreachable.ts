@@ -26,7 +26,7 @@ const maxListed = 20
 /**
  * Fences a broker before its session expires, if another cannot reach it and it ignores the controller. The first report prompts its
  * heartbeat, and the second fences it if none has come. It may still be serving, so report only a broker that needs no lease, as
- * `serveShards` does with `watchesPeers`.
+ * a server of `shards` does with `watchesPeers`.
  *
  * @returns `prompt`, for the next report. Without it there is nothing more to report: the peer is fenced, has sent a heartbeat or has
  *   another epoch, or some config enables unclean elections.
