@@ -64,7 +64,7 @@ export class StorageCalls {
 
   constructor(ports: CallPorts) {
     this.#ports = ports
-    this.#turns = new Turns(ports.clock)
+    this.#turns = new Turns(ports.clock, ports.maxLagMs)
   }
 
   /** Whether a call of this replica has run for `maxLagMs`, and still does. */

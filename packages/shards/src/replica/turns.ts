@@ -5,27 +5,48 @@ export const maxTurnMs = 20
 /** A heartbeat takes several turns and a round trip. So after a turn this long, the storage rests for a share of it. */
 const longMs = 100
 const restShare = 1 / 20
+/** An urgent call waits for earlier ones of the other kind for this share of `maxLagMs`, and for one more call. */
+const patienceShare = 1 / 10
+
+interface Queued {
+  readonly number: number
+  /** The value of `#othersMs` when it came. */
+  readonly othersMs: number
+  readonly start: () => void
+}
 
 /**
  * Lets the event loop turn between the synchronous calls of a server's replicas. A burst on many shards would otherwise run all their
  * groups back to back, and stop the heartbeats. Calls that return a promise at once hardly ever wait here.
+ *
+ * Calls run in their order, until an urgent one has waited too long. If those always went first, the slowest server would always have
+ * one, and would never serve the shards that it leads.
  */
 export class Turns {
   readonly #clock: Clock
+  readonly #patienceMs: number
   /** Each replica has at most one call in these. */
-  readonly #urgent: (() => void)[] = []
-  readonly #others: (() => void)[] = []
+  readonly #urgent: Queued[] = []
+  readonly #others: Queued[] = []
+  #count = 0
   #blockedMs = 0
+  /** The time of all calls from `#others`. */
+  #othersMs = 0
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, maxLagMs: number) {
     this.#clock = clock
+    this.#patienceMs = patienceShare * maxLagMs
   }
 
   /** @param isUrgent - a leader waits for it, and would evict this follower. Its own clients merely wait */
   run<Result>(call: (startMs: number) => Promise<Result>, isUrgent: boolean): Promise<Result> {
     if (this.#blockedMs < maxTurnMs) return this.#timed(call)
     return new Promise((resolve) =>
-      (isUrgent ? this.#urgent : this.#others).push(() => resolve(this.#timed(call))),
+      (isUrgent ? this.#urgent : this.#others).push({
+        number: this.#count++,
+        othersMs: this.#othersMs,
+        start: () => resolve(this.#timed(call)),
+      }),
     )
   }
 
@@ -40,7 +61,18 @@ export class Turns {
 
   #nextTurn(): void {
     this.#blockedMs = 0
-    while (this.#blockedMs < maxTurnMs && this.#urgent.length + this.#others.length > 0)
-      (this.#urgent.shift() ?? this.#others.shift()!)()
+    while (this.#blockedMs < maxTurnMs && this.#urgent.length + this.#others.length > 0) {
+      const queue = this.#isUrgentNext() ? this.#urgent : this.#others
+      const beforeMs = this.#blockedMs
+      queue.shift()!.start()
+      if (queue === this.#others) this.#othersMs += this.#blockedMs - beforeMs
+    }
+  }
+
+  #isUrgentNext(): boolean {
+    const [urgent] = this.#urgent
+    const [other] = this.#others
+    if (urgent === undefined || other === undefined) return other === undefined
+    return urgent.number < other.number || this.#othersMs - urgent.othersMs >= this.#patienceMs
   }
 }
