@@ -155,15 +155,20 @@ t.test('a burst on many shards of a synchronous storage does not stop the heartb
   t.strictSame([await outcomesOf(calls), cluster.warnings], [{ ok: 960 }, []])
 })
 
-t.test('a server keeps its session through a series of long synchronous calls', async (t) => {
-  const cluster = await Cluster.open(t, {
-    ids: [11],
-    assignments: times(20, () => [11]),
-    minimum: 1,
-    server: { maxLagMs: 30_000 },
+for (const method of ['apply', 'query'])
+  t.test(`a server keeps its session through a series of long synchronous calls of ${method}`, async (t) => {
+    const cluster = await Cluster.open(t, {
+      ids: [11],
+      assignments: times(20, () => [11]),
+      minimum: 1,
+      server: { maxLagMs: 30_000 },
+    })
+    await cluster.healed()
+    cluster.disk(11).hook = (call) => call === method && block(600)
+    const calls = times(20, (partitionId) =>
+      method === 'apply'
+        ? cluster.client.write({ ...shard, partitionId }, 'm')
+        : cluster.client.read({ ...shard, partitionId }, null),
+    )
+    t.strictSame([await outcomesOf(calls), cluster.warnings], [{ ok: 20 }, []])
   })
-  await cluster.healed()
-  cluster.disk(11).hook = (call) => call === 'apply' && block(600)
-  const calls = times(20, (partitionId) => cluster.client.write({ ...shard, partitionId }, 'm'))
-  t.strictSame([await outcomesOf(calls), cluster.warnings], [{ ok: 20 }, []])
-})

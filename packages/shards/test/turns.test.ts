@@ -53,3 +53,38 @@ t.test("a follower's group does not wait for a burst on the shards that its serv
   )
   t.ok(ms <= maxLagMs / 5, `${ms} ms`)
 })
+
+for (const method of ['query', 'install'] as const)
+  t.test(`fast calls of ${method} do not each wait for the groups of all other shards`, async (t) => {
+    const { call, msBeside } = open(t)
+    const ms = await msBeside(
+      8,
+      () => call('apply', 10, true),
+      async () => {
+        for (let count = 0; count < 100; count++) await call(method, 0.1)
+      },
+    )
+    t.ok(ms <= 100, `${ms} ms`)
+  })
+
+t.test('a long series of calls gets half of the time of a busy server', async (t) => {
+  const { call, msBeside } = open(t)
+  const ms = await msBeside(
+    40,
+    () => call('apply', 10, true),
+    async () => {
+      for (let count = 0; count < 1_000; count++) await call('install', 1)
+    },
+  )
+  t.ok(ms <= 2_200, `${ms} ms`)
+})
+
+t.test('slow queries take at most half of the time from a backlog of groups', async (t) => {
+  const { call, msBeside } = open(t)
+  const ms = await msBeside(
+    1,
+    () => call('query', 90),
+    () => Promise.all(Array.from({ length: 100 }, () => call('apply', 10, true))),
+  )
+  t.ok(ms <= 2_200, `${ms} ms`)
+})

@@ -47,6 +47,8 @@ interface Streak {
 export const streakGapMs = 60_000
 /** They release resources, so they run also after a failure. */
 const cleanups: ReadonlySet<StorageMethod> = new Set(['abort', 'close', 'return'])
+/** A round calls one for each of its reads, and a piece of a snapshot the other for each of its chunks. */
+const inSeries: ReadonlySet<StorageMethod> = new Set(['query', 'install'])
 
 /** Runs every call of a server's storage, and counts the replicas that hang or keep failing. It only reports them, and gives none up. */
 export class StorageCalls {
@@ -79,7 +81,8 @@ export class StorageCalls {
     action: () => Result,
     isUrgent = method === 'version',
   ): Promise<Awaited<Result>> {
-    return this.#turns.run((startMs) => this.#call(method, key, action, startMs), isUrgent)
+    const call = (startMs: number): Promise<Awaited<Result>> => this.#call(method, key, action, startMs)
+    return inSeries.has(method) ? this.#turns.runInSeries(call) : this.#turns.run(call, isUrgent)
   }
 
   async #call<Result>(

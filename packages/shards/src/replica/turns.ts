@@ -1,6 +1,6 @@
 import { afterOthers, type Clock } from '@quorate/base'
 
-/** A synchronous storage stops the whole server for this long, and for one more call. */
+/** A synchronous storage stops the whole server for this long, and for one more call. Calls in series can add as much again. */
 export const maxTurnMs = 20
 /** A heartbeat takes several turns and a round trip. So after a turn this long, the storage rests for a share of it. */
 const longMs = 100
@@ -28,10 +28,14 @@ export class Turns {
   /** Each replica has at most one call in these. */
   readonly #urgent: Queued[] = []
   readonly #others: Queued[] = []
+  readonly #series: (() => void)[] = []
   #count = 0
+  #ends = 0
   #blockedMs = 0
   /** The time of all calls from `#others`. */
   #othersMs = 0
+  /** The time of the calls in series, less that of the turns since. */
+  #seriesMs = 0
 
   constructor(clock: Clock, maxLagMs: number) {
     this.#clock = clock
@@ -50,16 +54,47 @@ export class Turns {
     )
   }
 
-  #timed<Result>(call: (startMs: number) => Promise<Result>): Promise<Result> {
+  /** Each call of a series would wait for all other shards, and hold its replica meanwhile. So they go first for up to half of the time. */
+  runInSeries<Result>(call: (startMs: number) => Promise<Result>): Promise<Result> {
+    if (!this.#admitsSeries)
+      return new Promise((resolve) => this.#series.push(() => resolve(this.runInSeries(call))))
+    const isBeyondTurn = this.#blockedMs >= maxTurnMs
     const startMs = this.#clock.now()
     const result = call(startMs)
-    this.#blockedMs += this.#clock.now() - startMs
-    if (this.#blockedMs >= longMs) this.#clock.setTimer(restShare * this.#blockedMs, () => this.#nextTurn())
-    else if (this.#blockedMs >= maxTurnMs) void afterOthers().then(() => this.#nextTurn())
+    const ms = this.#clock.now() - startMs
+    this.#seriesMs += ms
+    if (!isBeyondTurn) this.#addBlocked(ms)
+    // It may have run through the rest.
+    else if (!this.#admitsSeries) this.#endTurn(this.#blockedMs + this.#seriesMs)
     return result
   }
 
+  get #admitsSeries(): boolean {
+    return this.#blockedMs < maxTurnMs || this.#seriesMs < maxTurnMs
+  }
+
+  #timed<Result>(call: (startMs: number) => Promise<Result>): Promise<Result> {
+    const startMs = this.#clock.now()
+    const result = call(startMs)
+    this.#addBlocked(this.#clock.now() - startMs)
+    return result
+  }
+
+  #addBlocked(ms: number): void {
+    this.#blockedMs += ms
+    if (this.#blockedMs >= maxTurnMs) this.#endTurn(this.#blockedMs)
+  }
+
+  /** It replaces an earlier end of this turn. */
+  #endTurn(turnMs: number): void {
+    const end = ++this.#ends
+    const resume = (): void => void (end === this.#ends && this.#nextTurn())
+    if (turnMs >= longMs) this.#clock.setTimer(restShare * turnMs, resume)
+    else void afterOthers().then(resume)
+  }
+
   #nextTurn(): void {
+    this.#seriesMs = Math.max(0, this.#seriesMs - this.#blockedMs)
     this.#blockedMs = 0
     while (this.#blockedMs < maxTurnMs && this.#urgent.length + this.#others.length > 0) {
       const queue = this.#isUrgentNext() ? this.#urgent : this.#others
@@ -67,6 +102,7 @@ export class Turns {
       queue.shift()!.start()
       if (queue === this.#others) this.#othersMs += this.#blockedMs - beforeMs
     }
+    while (this.#series.length > 0 && this.#admitsSeries) this.#series.shift()!()
   }
 
   #isUrgentNext(): boolean {
