@@ -199,6 +199,13 @@ t.test('published code works in the realm of a test framework, and under its fak
   t.same(offenders, [], 'use a Clock, or isInstance or defer from @quorate/base/internal')
 })
 
+t.test('one module measures free space, because its unit is easy to get wrong', async (t) => {
+  const measuring = sourcesOf('*').filter((file) =>
+    /\bstatfs(Sync)?\(/.test(readFileSync(join(root, file), 'utf8')),
+  )
+  t.same(measuring, ['packages/log/src/disk/disk-room.ts'])
+})
+
 /** Files of one package that import each other in a loop, types included: each loop once, in alphabetical order. */
 function circlesOf(name: string): string[][] {
   const files = sourcesOf(name)

@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
+export { diskRoom } from '@quorate/log/internal'
 export type { ListenerFetch, PartitionFeed, Watched } from './replicas/listener-fetch.ts'
 export { replicaProducers } from './replicas/replica-producers.ts'
 export { inspectPartitionLog } from './storage/inspect-log.ts'

@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
+export { type DiskRoom, diskRoom } from './disk/disk-room.ts'
 export { diskSpaceOf } from './disk/disk-space.ts'
 export { tryLockFile } from './disk/file-lock.ts'
 export { type Guard, guardDirectory } from './disk/guard.ts'

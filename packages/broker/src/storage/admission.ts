@@ -1,5 +1,5 @@
 import { LogError } from '@quorate/log'
-import type { DiskRoom } from './files/disk.ts'
+import type { DiskRoom } from '@quorate/log/internal'
 import type { StorageSpace } from './partition-log.ts'
 
 /** Where the free space comes from, and what is reserved. */

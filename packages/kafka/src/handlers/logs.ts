@@ -1,4 +1,4 @@
-import { statfs } from 'node:fs/promises'
+import { diskRoom } from '@quorate/broker/internal'
 import { topicNamed } from '@quorate/controller'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import {
@@ -154,9 +154,9 @@ async function spaceOf(
 ): Promise<{ totalBytes?: number; usableBytes?: number }> {
   if (logDir === 'memory') return {}
   try {
-    const { bsize, blocks, bavail } = await statfs(logDir)
-    const bytes = (count: number): number => Math.min(count * bsize, Number.MAX_SAFE_INTEGER)
-    return { totalBytes: bytes(blocks), usableBytes: bytes(bavail) }
+    const { totalBytes, freeBytes } = await diskRoom(logDir)
+    const safe = (bytes: number): number => Math.min(bytes, Number.MAX_SAFE_INTEGER)
+    return { totalBytes: safe(totalBytes), usableBytes: safe(freeBytes) }
   } catch (err) {
     logger.warn({ err, logDir }, 'cannot read the size of the log directory')
     return {}

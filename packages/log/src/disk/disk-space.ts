@@ -1,8 +1,7 @@
-import { statfsSync } from 'node:fs'
-import { statfs } from 'node:fs/promises'
 import type { Clock } from '@quorate/base'
 import { LogError } from '../errors.ts'
 import type { DiskSpace } from '../options.ts'
+import { diskRoom, diskRoomSync } from './disk-room.ts'
 
 /** A source of free space that may also answer at once. */
 interface Space extends DiskSpace {
@@ -12,14 +11,8 @@ interface Space extends DiskSpace {
 /** The room on the file system that holds `path`, less what only root may use. */
 export function diskSpaceOf(path: string): Space {
   return {
-    async freeBytes() {
-      const { bavail, bsize } = await statfs(path)
-      return bavail * bsize
-    },
-    freeBytesNow() {
-      const { bavail, bsize } = statfsSync(path)
-      return bavail * bsize
-    },
+    freeBytes: async () => (await diskRoom(path)).freeBytes,
+    freeBytesNow: () => diskRoomSync(path).freeBytes,
   }
 }
 

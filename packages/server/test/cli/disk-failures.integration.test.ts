@@ -25,7 +25,7 @@ t.test('a broker follows the metadata while its disk is too full for records', a
     const stats = await statfs(path)
     if (path.startsWith(join(cluster.data(leader), 'metadata'))) metadataMeasurements++
     return path.startsWith(cluster.data(leader))
-      ? Object.assign(stats, { bsize: 2 ** 20, bavail: 50 })
+      ? Object.assign(stats, { bsize: 2 ** 20, frsize: 2 ** 20, bavail: 50 })
       : stats
   })
   await eventually(

@@ -1,7 +1,8 @@
-import { rename, rm, stat, statfs } from 'node:fs/promises'
+import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import { makeDirectory } from '@quorate/base/durable-file'
+import { diskRoom } from '@quorate/log/internal'
 import type { TablePlace } from '../disk-tables/table-directory.ts'
 import { DiskFiles } from '../sorted-files/disk-files.ts'
 import { openLevelStorage } from './key-value/level-storage.ts'
@@ -14,7 +15,7 @@ export interface NodePlace extends IndexPlace {
 
 /** Keeps an index in the subdirectory `event-index` or `event-index-2` of `parent`, and disk tables in `table-files`. The caller locks `parent`. */
 export function directoryPlace(parent: string): Required<Omit<NodePlace, 'release'>> {
-  const freeBytes = (): Promise<number> => statfs(parent).then(({ bavail, bsize }) => bavail * bsize)
+  const freeBytes = async (): Promise<number> => (await diskRoom(parent)).freeBytes
   const tablesPath = join(parent, 'table-files')
   const pathOf = (slot: IndexSlot = 0): string => join(parent, slot === 0 ? 'event-index' : 'event-index-2')
   return {

@@ -1,9 +1,9 @@
 import fs from 'node:fs'
-import { lchown, rename, rm, stat as statPath, statfs } from 'node:fs/promises'
+import { lchown, rename, rm, stat as statPath } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { errorCode } from '@quorate/base'
 import { makeDirectory } from '@quorate/base/durable-file'
-import { tryLockFile } from '@quorate/log/internal'
+import { type DiskRoom, diskRoom, tryLockFile } from '@quorate/log/internal'
 import { ifLost, ifMissing, ioError, isExhaustion, notDurable } from './disk-errors.ts'
 
 /** An open file. Positions and sizes are in bytes. */
@@ -23,13 +23,6 @@ export interface DiskFile extends AsyncDisposable {
 
 /** `empty` creates or truncates the file. `synced` creates it if it is missing, and makes each write durable. */
 export type OpenMode = 'empty' | 'existing' | 'read' | 'synced'
-
-/** What a file system has left. Some have no fixed number of inodes. */
-export interface DiskRoom {
-  readonly freeBytes: number
-  readonly totalBytes?: number
-  readonly inodes?: { readonly free: number; readonly total: number }
-}
 
 /** The file system, as the partition storage uses it. Errors have the codes of `node:fs`. */
 export interface Disk {
@@ -175,16 +168,7 @@ export const systemDisk: Disk = {
   syncDirectory: async (path) => (process.platform === 'win32' ? undefined : reading(path, syncAll)),
   rename,
   remove: (path) => rm(path, { recursive: true, force: true }),
-  space: async (path) => roomOf(await statfs(path)),
-}
-
-/** Blocks are counted in `frsize`, which older releases of Node.js do not report. On virtiofs, `bsize` is 256 times that. */
-export function roomOf(
-  stats: Pick<fs.StatsFs, 'bavail' | 'blocks' | 'bsize' | 'ffree' | 'files'> & { readonly frsize?: number },
-): DiskRoom {
-  const unit = stats.frsize || stats.bsize
-  const inodes = stats.files > 0 && { inodes: { free: stats.ffree, total: stats.files } }
-  return { freeBytes: stats.bavail * unit, totalBytes: stats.blocks * unit, ...inodes }
+  space: diskRoom,
 }
 
 /** For root, a disk that gives whatever it creates to the owner of the first of `models` that exists, who could not open it otherwise. */
