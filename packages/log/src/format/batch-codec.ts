@@ -202,6 +202,11 @@ export function* findBatches(bytes: Uint8Array): Generator<Batch> {
   }
 }
 
+/** The offset of the batch at `position`, which must have been verified. */
+export function baseOffsetAt(bytes: Uint8Array, position: number): Offset {
+  return readSafeInteger(viewOf(bytes), position + at.baseOffset)
+}
+
 /** The previous checksum stored in the batch at `position`, which must have been decoded before. */
 export function previousChecksumAt(bytes: Uint8Array, position: number): number {
   return viewOf(bytes).getUint32(position + at.previousChecksum)

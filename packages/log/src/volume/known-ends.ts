@@ -43,6 +43,12 @@ export class KnownEnds {
     }
   }
 
+  /** The chunk that holds `offset` and ends at `end` begins at `from`. A read that goes backwards would otherwise never find it. */
+  widen(log: number, extent: Extent, offset: Offset, end: Offset, from: Offset): void {
+    const known = this.#pages.get(pageOf(log, extent, offset))?.find((each) => each.end === end)
+    if (known !== undefined) known.from = from
+  }
+
   clear(): void {
     this.#pages.clear()
     this.size = 0
