@@ -16,14 +16,20 @@ interface Holder {
 }
 
 type KeyPair = Readonly<Record<'privateKey' | 'publicKey', string>>
+type Usage = 'serverAuth' | 'clientAuth' | 'codeSigning'
 
 /** Signs certificates. */
 export interface Authority {
   /** Its own certificate. */
   readonly certificate: string
   readonly keyPair: KeyPair
-  /** An intermediate authority that this one has signed, which expires after `days`. @param keyPair - of a renewed or cross-signed one */
-  delegate(name: string, days: number, keyPair?: KeyPair): Promise<Authority>
+  /**
+   * An intermediate authority that this one has signed, which expires after `days`.
+   *
+   * @param keyPair - of a renewed or cross-signed one
+   * @param usages - its extended key usage. Without them, it has no limit
+   */
+  delegate(name: string, days: number, keyPair?: KeyPair, usages?: readonly Usage[]): Promise<Authority>
   /** A certificate for `holder` with its key, and this authority as the one that is believed. */
   issue(holder: Holder): Promise<Record<'certificate' | 'key' | 'authorities', string>>
 }
@@ -44,7 +50,9 @@ async function signedBy(
   name: string,
   days: number,
   keyPair?: KeyPair,
+  usages?: readonly Usage[],
 ): Promise<Authority> {
+  const limit = usages && Object.fromEntries(usages.map((usage) => [usage, true]))
   const own = await generate([{ name: 'commonName', value: name }], {
     keyType: 'ec',
     algorithm: 'sha256',
@@ -55,6 +63,7 @@ async function signedBy(
     extensions: [
       { name: 'basicConstraints', cA: true, critical: true },
       { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },
+      ...(limit ? [{ name: 'extKeyUsage', ...limit } as const] : []),
     ],
   })
   return {

@@ -6,16 +6,31 @@ import type { X509Certificate } from 'node:crypto'
 import { systemClock } from '@quorate/base'
 import { certificatesFault, certificatesIn, hasRoot, validityOf } from './pem.ts'
 
-/** OpenSSL's trust settings for `serverAuth` and `clientAuth`, which follow a certificate. A TLS server ignores `allowPartialTrustChain`. */
-const trustSettings = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex')
+/** The object identifiers of `serverAuth` and `clientAuth`, as text and in DER. */
+const purposes = [
+  ['1.3.6.1.5.5.7.3.1', Buffer.from('06082b06010505070301', 'hex')],
+  ['1.3.6.1.5.5.7.3.2', Buffer.from('06082b06010505070302', 'hex')],
+] as const
+const anyPurpose = '2.5.29.37.0'
+const derSequence = 0x30
+
+/**
+ * OpenSSL's trust settings, which follow a certificate. A TLS server ignores `allowPartialTrustChain`. The settings override the
+ * certificate's extended key usage, so they name only what that allows.
+ */
+function trustSettings(usages: readonly string[] = [anyPurpose]): Buffer {
+  const allowed = purposes.filter(([id]) => usages.includes(id) || usages.includes(anyPurpose))
+  const ids = Buffer.concat(allowed.map(([, der]) => der))
+  return Buffer.concat([Buffer.of(derSequence, ids.length + 2, derSequence, ids.length), ids])
+}
 
 /** `bundle` as the option `ca`. OpenSSL does not check the validity of such an anchor, so the result holds until {@link anchorsChangeAtMs}. */
 export function withAnchors(bundle: string): string {
   const nowMs = systemClock.wallTime()
   const anchors = intermediatesOf(bundle)
     .filter((each) => validityOf(each).fromMs <= nowMs && nowMs < validityOf(each).untilMs)
-    .map(({ raw }) =>
-      Buffer.concat([raw, trustSettings])
+    .map(({ raw, keyUsage }) =>
+      Buffer.concat([raw, trustSettings(keyUsage)])
         .toString('base64')
         .replaceAll(/.{1,64}/g, '$&\n'),
     )

@@ -54,3 +54,21 @@ for (const [name, trusted, admitted] of [
       t.same(results, admitted, `as a ${side}`)
     }
   })
+
+for (const [usages, admitted] of [
+  [['serverAuth'], { server: true, client: false }],
+  [['clientAuth'], { server: false, client: true }],
+  [['serverAuth', 'clientAuth'], { server: true, client: true }],
+  [['codeSigning'], { server: false, client: false }],
+] as const)
+  t.test(
+    `an intermediate for ${usages.join(' and ')} admits the same peers alone as below its root`,
+    async (t) => {
+      const limited = await root.delegate('limited', 5, undefined, usages)
+      const peer = await holder(limited, [root])
+      for (const trusted of [root, limited]) {
+        const own = await holder(nodes, [trusted])
+        t.same({ server: await connects(own, peer), client: await connects(peer, own) }, admitted)
+      }
+    },
+  )
