@@ -6,7 +6,8 @@ type Path = readonly PropertyKey[]
 type Issue = z.core.$ZodIssue
 
 /**
- * Validates a value. Where the schema expects a string, an unquoted `2`, `007` or `no` is the text as written.
+ * Validates a value. Where the schema expects a string, an unquoted `2`, `007` or `no` is the text as written. Where it expects a
+ * number, an unquoted reference may supply one.
  *
  * @param prefix - the path of `value` in its document, for messages
  */
@@ -17,7 +18,7 @@ export function checkValue<Schema extends z.ZodType>(
 ): { readonly data: z.output<Schema> } | Fault {
   let result = schema.safeParse(value.data)
   if (!result.success) {
-    const data: unknown = withTexts(value, result.error.issues)
+    const data: unknown = asExpected(value, result.error.issues)
     result = schema.safeParse(data)
   }
   if (result.success) return { data: result.data }
@@ -72,15 +73,14 @@ function invalidValue(root: YamlValue, { path, message }: Issue, prefix: Path): 
   return { offset: offsetAt(root, path), what: `${place}: ${what}` }
 }
 
-/** A copy of the data in which scalars that should have been strings are their source text. */
-function withTexts(root: YamlValue, issues: readonly Issue[]): unknown {
-  const texts = new Set(
-    issues.flatMap((issue) =>
-      issue.code === 'invalid_type' && issue.expected === 'string' ? [issue.path.join('\0')] : [],
-    ),
-  )
-  const depth = issues.reduce((most, { path }) => Math.max(most, path.length), 0)
-  const copy = ({ data, text, children }: YamlValue, path: Path): unknown => {
+/** A copy of the data in which scalars that should have been strings are their source text, and references are the numbers that they spell. */
+function asExpected(root: YamlValue, issues: readonly Issue[]): unknown {
+  const nested = issues.flatMap(withinUnion)
+  const texts = pathsExpecting('string', issues)
+  const numbers = pathsExpecting('number', nested)
+  const depth = nested.reduce((most, { path }) => Math.max(most, path.length), 0)
+  const copy = ({ data, text, number, children }: YamlValue, path: Path): unknown => {
+    if (number !== undefined && numbers.has(path.join('\0'))) return number
     if (children === undefined) return data !== null && texts.has(path.join('\0')) ? (text ?? data) : data
     if (path.length >= depth) return data
     const child = (key: PropertyKey): unknown => copy(children.get(key)!.value, [...path, key])
@@ -88,6 +88,11 @@ function withTexts(root: YamlValue, issues: readonly Issue[]): unknown {
     return Object.fromEntries(Object.keys(data as object).map((key) => [key, child(key)]))
   }
   return copy(root, [])
+}
+
+function pathsExpecting(type: string, issues: readonly Issue[]): Set<string> {
+  const wrong = issues.filter((issue) => issue.code === 'invalid_type' && issue.expected === type)
+  return new Set(wrong.map(({ path }) => path.join('\0')))
 }
 
 /** The keys that a schema allows at `path`. */

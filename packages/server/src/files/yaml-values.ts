@@ -14,6 +14,8 @@ export interface YamlValue {
   readonly data: unknown
   /** An unquoted scalar as it was written, for places that expect a string. */
   readonly text?: string
+  /** The number that an unquoted reference has supplied as text, for places that expect a number. */
+  readonly number?: number
   /** The entries of a map or list; `offset` is that of the key. */
   readonly children?: ReadonlyMap<PropertyKey, { readonly offset: number; readonly value: YamlValue }>
   /** The first fault inside it. It counts only if the value is used: Helm prints duplicate keys, for example. */
@@ -37,6 +39,7 @@ export const ambiguousNumber = Symbol('ambiguous number')
 const maxAliasWeight = 5_000_000
 const anchorCost = 10
 const booleans = /^(?:(y|Y|yes|Yes|YES|on|On|ON)|n|N|no|No|NO|off|Off|OFF)$/
+const decimal = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i
 const quote = 'put the value in quotes if it is text'
 
 type Children = Map<PropertyKey, { readonly offset: number; readonly value: YamlValue }>
@@ -101,7 +104,8 @@ export class YamlValues {
     }
     if (typeof node.value === 'string' && text !== node.value) {
       const isTyped = isPlain && /^(?:0|[1-9]\d{0,14}|true|false)$/.test(text)
-      return { ...rest, text, data: isTyped ? JSON.parse(text) : text }
+      const number = isPlain && decimal.test(text) && { number: Number(text) }
+      return { ...rest, text, ...number, data: isTyped ? JSON.parse(text) : text }
     }
     return isPlain
       ? { ...rest, text, data: this.#plain(text, node.value) }

@@ -40,3 +40,26 @@ t.test('digits are text where a string is expected', async (t) => {
   t.equal((await loadConfig(join(directory, 'a.yaml'))).rack, '7')
   t.equal((await loadConfig(join(directory, 'b.yaml'))).rack, '007')
 })
+
+t.test(
+  'a reference supplies any decimal number where one is expected, and stays text elsewhere',
+  async (t) => {
+    const text = `${config('${env:TEST_NUMBER}')}balancer:\n  tolerance: \${env:TEST_NUMBER}\n`
+    const directory = t.testdir({
+      'a.yaml': text,
+      'quoted.yaml': text.replace(/tolerance: (.*)/, "tolerance: '$1'"),
+    })
+    const load = (number: string, file = 'a.yaml') => {
+      process.env['TEST_NUMBER'] = number
+      return loadConfig(join(directory, file))
+    }
+    for (const number of ['0.2', '0.10', '.5', '1.0', '1', '+0.25', '5e-2']) {
+      const { rack, balancer } = await load(number)
+      t.strictSame([rack, balancer], [number, { tolerance: Number(number) }])
+    }
+    await t.rejects(load('-0.1'), { message: /:8: "balancer.tolerance": too small/ })
+    for (const other of ['0,2', '20%', '', '.'])
+      await t.rejects(load(other), { code: 'CONFIG_INVALID' }, `"${other}" is no number`)
+    await t.rejects(load('0.2', 'quoted.yaml'), { message: /expected number, received string/ })
+  },
+)
