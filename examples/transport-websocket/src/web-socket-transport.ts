@@ -12,9 +12,11 @@ import {
 import { WebSocket, WebSocketServer } from 'ws'
 
 const closeTimeoutMs = 1_000
+/** Without the operating system's probes, an idle connection to a peer that has vanished would stay forever. */
+const keepAliveDelayMs = 30_000
 const socketBytes = 256 * 1024
 
-/** The transport over WebSockets. Addresses are `host:port`; port 0 listens on a free one. */
+/** The transport over WebSockets. Addresses are `host:port`, with IPv6 in brackets; port 0 listens on a free one. */
 export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): Transport {
   // Each frame is one message, with a five-byte header.
   const options = { maxPayload: maxFrameBytes + 5, perMessageDeflate: false }
@@ -22,9 +24,12 @@ export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): T
     maxFrameBytes,
     async listen(address, handler, { maxStrangerFrameBytes } = {}) {
       const { hostname, port } = urlOf(address)
-      const server = new WebSocketServer({ ...options, host: hostname, port: Number(port) })
+      // A URL keeps the brackets of an IPv6 address, and omits port 80.
+      const host = hostname.replace(/^\[(.*)\]$/, '$1')
+      const server = new WebSocketServer({ ...options, host, port: Number(port || 80) })
       const accepted = new AcceptedConnections()
-      server.on('connection', (socket, { socket: { remoteAddress, remotePort } }) => {
+      server.on('connection', (socket, request) => {
+        const { remoteAddress, remotePort } = request.socket.setKeepAlive(true, keepAliveDelayMs)
         const link = linkOver(socket, `${remoteAddress}:${remotePort}`, {
           maxFrameBytes,
           maxStrangerFrameBytes,
@@ -61,6 +66,7 @@ export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): T
     async connect(address, { signal } = {}) {
       signal?.throwIfAborted()
       const socket = new WebSocket(urlOf(address), { ...options, handshakeTimeout: 5_000 })
+      socket.once('upgrade', (response) => response.socket.setKeepAlive(true, keepAliveDelayMs))
       const abort = (): void => socket.terminate()
       signal?.addEventListener('abort', abort, { once: true })
       const link = linkOver(socket, address, { maxFrameBytes })
