@@ -30,11 +30,15 @@ export function unionCodec(options: readonly Codec[], isExclusive: boolean = fal
       for (const [place, option] of options.entries()) {
         if (!option.accepts(value)) continue
         try {
-          if (isComposite) {
+          const at = out.length
+          if (!isComposite) option.write(out, value, check)
+          // An option's default shows only in what it has written.
+          if (isComposite || (value === undefined && beginsComposite(out.bytes[at]!))) {
+            out.length = at
             out.array(2)
             out.number(place)
+            option.write(out, value, check)
           }
-          option.write(out, value, check)
         } catch (error) {
           refused ??= error
           out.length = end ?? start
@@ -62,6 +66,11 @@ export function unionCodec(options: readonly Codec[], isExclusive: boolean = fal
     ...(isExclusive && { hasChecks: true }),
     shape: { union: options.map(({ shape }) => shape) },
   }
+}
+
+/** Whether MessagePack begins an array or a map with this byte. */
+function beginsComposite(byte: number): boolean {
+  return (byte >= 0x80 && byte <= 0x9f) || (byte >= 0xdc && byte <= 0xdf)
 }
 
 function differ(one: Composite, other: Composite): boolean {
