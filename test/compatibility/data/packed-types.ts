@@ -21,8 +21,14 @@ function pagesWith(text: z.ZodType) {
 }
 
 /** Opens the store with that type, and writes the page `id`. @returns what it held before */
-async function deploy(path: string, type: z.ZodType, id: string, text: unknown): Promise<unknown> {
-  using seen = observed()
+async function deploy(
+  path: string,
+  type: z.ZodType,
+  id: string,
+  text: unknown,
+  ...warnings: string[]
+): Promise<unknown> {
+  using seen = observed(...warnings)
   await using store = await openStore(pagesWith(type), { path, ...onDay(0), ...seen.options })
   const events = await Array.fromAsync(store.events({}), ({ data }) => data)
   const rows = [...store.image.pages]
@@ -43,8 +49,8 @@ export const packedTypes: Fixture = {
     await assert.rejects(openStore(pagesWith(z.number()), { path, logger: silentLogger }), {
       code: 'STORE_DEFINITION_CHANGED',
     })
-    // That event contradicts this type, so only its recorded checksum shows that it is a rollback.
-    await deploy(path, z.string(), 'rolled back', 'text')
+    // That event contradicts this type, so only its recorded checksum shows that it is a rollback, which opens and warns.
+    await deploy(path, z.string(), 'rolled back', 'text', 'STORE_RULE_VIOLATED')
     return deploy(path, z.string().nullable(), 'new', null)
   },
 }

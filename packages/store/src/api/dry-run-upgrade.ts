@@ -1,15 +1,12 @@
 import { sleep } from '@quorate/base'
 import { StoreError } from '../errors.ts'
-import { decodeStored, unknownEvent } from '../client/events/event-decoder.ts'
 import { writeReplicated } from '../node/replica/snapshot.ts'
 import type { Store } from '../assembly/store.ts'
 import { recordedSchemaId } from '../protocol/announcements.ts'
-import type { EventEntry } from '../protocol/history/history-entry.ts'
-import { isErasure } from '../protocol/history/erasure.ts'
 import type { Complete, Definition } from '../schema/definition/parts.ts'
 import { engineOf } from '../state-machine/engine.ts'
-import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
 import type { RejectedRow } from '../state-machine/migrations/dry-run.ts'
+import { eventFindings, replayProblem } from './dry-run-records.ts'
 import { nodeOf } from './node-of.ts'
 import { recordsInSnapshot } from './offline/snapshot-records.ts'
 
@@ -27,15 +24,18 @@ export interface DryRunReport {
   readonly ok: boolean
   /** The offset of the image that was checked. */
   readonly offset: number
-  /** Why the definition cannot read the stored layout. If there are any, no row is checked. */
+  /** Why the definition cannot read the stored layout, or a record that a start would replay. In the first case, no row is checked. */
   readonly problems: readonly string[]
   /** How many rows and values were checked. */
   readonly checked: number
-  /** How many of them fail a migration, a changed rule or a new unique index. */
+  /** How many of them fail a migration, a changed rule or a new unique index, or lack their changed type. */
   readonly rejected: number
   /** The first of those. */
   readonly rows: readonly RejectedRow[]
-  /** Only for a store with permanent history: how many events were read, and those that cannot be decoded or break a rule. */
+  /**
+   * How many events were read, and those that cannot be decoded, break a rule or lack their changed type. Without permanent history,
+   * only changed types are checked, among the events that the log still has, and this is present only if one of them fails.
+   */
   readonly events?: {
     readonly checked: number
     readonly rejected: number
@@ -45,7 +45,7 @@ export interface DryRunReport {
 }
 
 /**
- * Reports the rows and the stored events of a running store that `next` would reject. It runs the migrations and the changed rules of `next` on this
+ * Reports the rows and the stored events of a running store that `next` would reject or warn of. It runs the migrations and the changed rules of `next` on this
  * node's image, in steps. It writes nothing, and retains only the values of unique indexes.
  *
  *     const { ok, rows } = await dryRunUpgrade(store, nextDefinition)
@@ -84,37 +84,15 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
     await sleep(clock, 0)
     signal?.throwIfAborted()
   }
-  const rows = { ok: report.rejected === 0, ...report, checked: run.checked }
-  if (node.historyStart === undefined) return rows
-  const events = { checked: 0, rejected: 0, listed: [] as RejectedEvent[] }
-  const { eventHistory } = node
-  for await (const page of (await eventHistory.export(signal)).events(node.historyStart, state.offset)) {
-    for (const event of page) {
-      if (isErasure(event.record)) continue
-      events.checked += 1
-      const rejected = rejectionOf(event, catalog, eventHistory.recordedNames)
-      if (rejected !== undefined && ++events.rejected <= maxListed) events.listed.push(rejected)
-    }
-    await sleep(clock, 0, signal)
-  }
-  return { ...rows, ok: rows.ok && events.rejected === 0, events }
-}
-
-type RejectedEvent = NonNullable<DryRunReport['events']>['listed'][number]
-
-function rejectionOf(
-  event: EventEntry,
-  catalog: EventCatalog,
-  names: ReadonlyMap<string, string>,
-): RejectedEvent | undefined {
-  const { offset } = event
-  try {
-    const decoded = decodeStored(catalog, event)
-    if (decoded === undefined) throw unknownEvent(catalog, event, names)
-    const message = catalog.violationIn(decoded)
-    return message === undefined ? undefined : { offset, type: decoded.type, message }
-  } catch (error) {
-    if (!(error instanceof StoreError)) throw error
-    return { offset, type: error.details['type'] as string, message: error.message }
+  const events = await eventFindings(node, catalog, run, { until: state.offset, maxListed, signal })
+  const ok = report.rejected === 0 && !events?.rejected
+  const unreadable = ok && run.isNarrower ? await replayProblem(node, run, state.offset, signal) : undefined
+  const problems = unreadable === undefined ? [] : [unreadable]
+  return {
+    ok: ok && unreadable === undefined,
+    ...report,
+    problems,
+    checked: run.checked,
+    ...(events && { events }),
   }
 }

@@ -17,7 +17,7 @@ import {
 import { announcementOf } from '../../src/protocol/announcements.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
-import { collecting, deploy, holding, open, withOptions } from '../support/packed.ts'
+import { collecting, deploy, holding, open, withOptions, withoutProofs } from '../support/packed.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 import { backends, inMemory } from '../support/versions.ts'
 
@@ -190,7 +190,8 @@ t.test('the checks have the format of version 1', async (t) => {
   const first = older.schema.update(undefined, older.empty, true)!
   const accepted = newer.schema.update(first, newer.empty, true, { hasAccepted: true })
   const mixed = older.schema.update(accepted, older.empty, true)
-  const lines = [newer.schema.withCheck(first, 7), accepted, mixed, announcementOf(newer, undefined, true)]
+  const recorded = [newer.schema.withCheck(first, 7), accepted, mixed].map(withoutProofs)
+  const lines = [...recorded, announcementOf(newer, undefined, true)]
   t.same(
     lines,
     readFileSync(new URL('../fixtures/packed-checks-1/samples.txt', import.meta.url), 'utf8')

@@ -126,7 +126,7 @@ t.test(
     const definition = holding('event', blocks(3, z.string().nullable()))
     const same = engineOf(definition)
     const { memberSchemas } = (await readBackup(same, backup, undefined)).replicated
-    const recorded = memberSchemas.get(recordedSchemaId)!
+    const recorded = same.schema.withProofs(memberSchemas.get(recordedSchemaId)!, new Map())
     t.equal(same.schema.update(recorded, same.empty, true), undefined)
     const changed = engineOf({ ...definition, added: event(2, {}) })
     t.ok(changed.schema.update(recorded, changed.empty, true)!.length < recorded.length)

@@ -19,7 +19,7 @@ import {
 } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
-import { holding, open, valuesIn } from '../support/packed.ts'
+import { holding, open, valuesIn, withoutProofs } from '../support/packed.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 import { backends, inMemory, type Reopen } from '../support/versions.ts'
 import { captureWarnings } from '../support/warnings.ts'
@@ -263,7 +263,7 @@ t.test('the recorded types have the format of version 1', async (t) => {
   )
   const { schema, empty } = engineOf(holding('event', z.array(tree)))
   const sample = readFileSync(new URL('../fixtures/packed-types-1/recorded.txt', import.meta.url), 'utf8')
-  t.equal(schema.update(undefined, empty, true), sample.trim())
+  t.equal(withoutProofs(schema.update(undefined, empty, true)), sample.trim())
   const counts = z.record(z.email(), z.int())
   let recorded: string | undefined
   for (const shape of [
@@ -274,5 +274,5 @@ t.test('the recorded types have the format of version 1', async (t) => {
     recorded = engine.schema.update(recorded, engine.empty, true)
   }
   const narrowed = new URL('../fixtures/packed-types-1/narrowed.txt', import.meta.url)
-  t.equal(recorded, readFileSync(narrowed, 'utf8').trim())
+  t.equal(withoutProofs(recorded), readFileSync(narrowed, 'utf8').trim())
 })

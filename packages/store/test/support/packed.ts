@@ -2,6 +2,10 @@ import { type Logger, silentLogger } from '@quorate/base'
 import { z } from 'zod'
 import { command, event, openStore, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
+import {
+  decodeRecordedSchema,
+  encodeRecordedSchema,
+} from '../../src/state-machine/migrations/recorded-schema.ts'
 import type { Reopen } from './versions.ts'
 
 /** The kinds of part that {@link holding} makes. */
@@ -40,6 +44,11 @@ export function collecting(): { readonly logger: Logger; readonly warnings: stri
     warnings,
     logger: { ...silentLogger, warn: ({ code }: Any, text) => void warnings.push(`${code} ${text}`) },
   }
+}
+
+/** A recorded schema as release 0.12 writes it. */
+export function withoutProofs(recorded: string | undefined): string | undefined {
+  return recorded && encodeRecordedSchema({ ...decodeRecordedSchema(recorded), proofs: undefined })
 }
 
 /** A union of `count` kinds of block, each of which has blocks as its children. */

@@ -2,7 +2,7 @@ import { type Logger, sleep } from '@quorate/base'
 import { memberFactsOf, recordedSchemaId } from '../../protocol/announcements.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import type { PackedRecords } from '../../state-machine/migrations/packed-records.ts'
+import { describeMisfit, type Misfit, type RecordCheck } from '../../state-machine/migrations/record-check.ts'
 import { decodeRecordedSchema, type RecordedSchema } from '../../state-machine/migrations/recorded-schema.ts'
 import type { LeaderTerm } from '../leader/leader-term.ts'
 import { assertEventsFit, type EventSource, storedMisfits } from './stored-misfits.ts'
@@ -32,10 +32,12 @@ export class EventTypeGuard {
   readonly #options: EventTypeGuardOptions
   readonly #readable = Promise.withResolvers<void>()
   readonly #closed = new AbortController()
+  /** By record id: the offset of the last misfit that this node has warned of. Two checks can find the same one. */
+  readonly #warned = new Map<string, number>()
   #isDecided = false
   #deciding: Promise<void> | undefined
   /** The events that a node with an earlier type may write, and the offset up to which they are checked. */
-  #mixed: { readonly check: PackedRecords; after: number } | undefined
+  #mixed: { readonly check: RecordCheck; after: number } | undefined
   #seen: string | undefined
 
   constructor(options: EventTypeGuardOptions) {
@@ -110,6 +112,12 @@ export class EventTypeGuard {
     if ((await this.#warnOfMisfits(unproven, signal)) && needsNote) executor.noteCheck(offset)
   }
 
+  warnOf(misfit: Misfit, remedy: string): void {
+    if (this.#warned.get(misfit.id) === misfit.offset) return
+    this.#warned.set(misfit.id, misfit.offset)
+    this.#options.logger.warn({ code }, `${describeMisfit(misfit)}. ${remedy}`)
+  }
+
   get #offset(): number {
     return this.#options.replica.folded.state.offset
   }
@@ -176,7 +184,7 @@ export class EventTypeGuard {
   }
 
   /** @returns whether it has read all that it should */
-  async #warnOfMisfits(unproven: PackedRecords | undefined, signal: AbortSignal): Promise<boolean> {
+  async #warnOfMisfits(unproven: RecordCheck | undefined, signal: AbortSignal): Promise<boolean> {
     const { clock, logger } = this.#options
     const until = this.#offset
     try {
@@ -189,7 +197,7 @@ export class EventTypeGuard {
           { after: scan.after, until },
           signal,
         ))
-          logger.warn({ code }, `${misfit}. ${advice}`)
+          this.warnOf(misfit, advice)
         scan.after = Math.max(scan.after, until)
       }
       return true

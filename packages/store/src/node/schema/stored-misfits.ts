@@ -1,7 +1,7 @@
 import { type Clock, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import type { PackedRecords } from '../../state-machine/migrations/packed-records.ts'
+import { describeMisfit, type Misfit, type RecordCheck } from '../../state-machine/migrations/record-check.ts'
 import { definitionChanged, type RecordedSchema } from '../../state-machine/migrations/recorded-schema.ts'
 import type { HistoryExport } from '../events/history-export.ts'
 import type { Replica } from '../replica/replica.ts'
@@ -25,14 +25,22 @@ type Records = AsyncIterable<Pick<PastRecords, 'after' | 'records'>>
 const recordsPerStep = 500
 const backgroundPauseMs = 5
 
-/** The first misfit of each type among the events that this node still has, at the pace of background work. */
+/**
+ * The first misfit of each type among the events that this node still has, at the pace of background work.
+ *
+ * @param kind - of the parts that `check` has. A permanent history lacks the records of folds
+ */
 export function storedMisfits(
   source: EventSource,
-  check: PackedRecords,
+  check: RecordCheck,
   range: Range,
   signal: AbortSignal,
-): AsyncIterable<string> {
-  const records = source.history.isOn ? inHistory(source, check, range, signal) : retained(source, range)
+  kind: 'event' | 'fold' = 'event',
+): AsyncIterable<Misfit> {
+  const records =
+    source.history.isOn && kind === 'event'
+      ? inHistory(source, check, range, signal)
+      : retained(source, range)
   return misfitsIn(records, check, () => sleep(source.clock, backgroundPauseMs, signal))
 }
 
@@ -56,7 +64,7 @@ export async function assertEventsFit(
   const assertFit = async (records: Records): Promise<void> => {
     for await (const misfit of misfitsIn(records, check, () => sleep(clock, 0, signal))) {
       const problems = next.schema.packed.eventProblems(stored)
-      throw definitionChanged([misfit, ...problems])
+      throw definitionChanged([describeMisfit(misfit), ...problems])
     }
   }
   try {
@@ -77,13 +85,16 @@ export async function assertEventsFit(
 
 async function* misfitsIn(
   stored: Records,
-  check: PackedRecords,
+  check: RecordCheck,
   pause: () => Promise<void>,
-): AsyncGenerator<string, void, undefined> {
+): AsyncGenerator<Misfit, void, undefined> {
   let count = 0
   for await (const { records, after } of stored) {
     for (const misfit of check.check(records, after)) {
-      if (misfit !== undefined) yield misfit
+      if (misfit !== undefined) {
+        check.typeIds.delete(misfit.id)
+        yield misfit
+      }
       if (check.typeIds.size === 0) return
       if (++count % recordsPerStep === 0) await pause()
     }
@@ -92,7 +103,7 @@ async function* misfitsIn(
 
 async function* inHistory(
   { history, replica }: EventSource,
-  check: PackedRecords,
+  check: RecordCheck,
   { after, until }: Range,
   signal: AbortSignal | undefined,
 ): Records {
@@ -103,7 +114,7 @@ async function* inHistory(
 }
 
 /** The records that the log still has. */
-async function* retained(source: RecordSource, { after, until }: Range): Records {
+export async function* retained(source: RecordSource, { after, until }: Range): Records {
   while (after < until) {
     try {
       return yield* readRecords(source, { after, until, end: until })

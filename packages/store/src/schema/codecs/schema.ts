@@ -255,7 +255,7 @@ function isLoose({ catchall }: z.core.$ZodObjectDef): boolean {
 }
 
 /** Whether a lazy schema is z.json(): strings, numbers, booleans, null, and arrays and records of itself. */
-function isJson(lazy: Schema): boolean {
+export function isJson(lazy: Schema): boolean {
   const def = defOf(resolved(lazy))
   if (def.type !== 'union') return false
   const options = def.options.map(defOf)

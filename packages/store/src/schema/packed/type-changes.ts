@@ -40,6 +40,8 @@ export interface Suspect {
 export interface Widening {
   /** It gives a type to a key that was untyped, which a stored value may have. */
   readonly typesKey: boolean
+  /** It gives a type to the output of a transform. */
+  readonly typesOutput: boolean
   /** It no longer names a field that stored values have. */
   readonly forgetsField: boolean
 }
@@ -76,6 +78,7 @@ class Comparison {
   /** The reverse comparison does not notice that two fields have swapped their names. */
   hasFoundRename = false
   typesKey = false
+  typesOutput = false
   forgetsField = false
   dropsRequired = false
   readonly suspects: Suspect[] = []
@@ -108,6 +111,7 @@ class Comparison {
     const before = optionsAt(this.#was, was)
     const after = optionsAt(this.#now, now)
     const problems = withBooleans(before).map((option) => {
+      this.typesOutput ||= option === 'undeclared' && !after.some((other) => includes(other, option))
       // Nothing is known about the output of a transform, so a later `.pipe(...)` is taken at its word.
       if (option === 'undeclared' || after.some((other) => includes(other, option))) return undefined
       if (option === 'undefined')

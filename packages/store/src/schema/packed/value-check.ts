@@ -1,7 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isInstance } from '@quorate/base/internal'
 import { z } from 'zod'
-import { defOf, type Schema } from '../zod/walk.ts'
+import { lastOverwriteOf } from '../zod/conversions.ts'
+import { textCheckOf } from '../zod/text-rules.ts'
+import { defOf, eachNested, type Schema } from '../zod/walk.ts'
 import { isEnum, signatureOf, type Suspect, type TypeChange } from './type-changes.ts'
 import {
   type Container,
@@ -54,18 +56,39 @@ export function contradictionCheckOf(schema: Schema, changes: readonly TypeChang
   ).ofType(0)
 }
 
+/** Checks the whole output type: also enum values, the length of tuples, and what {@link textCheckOf} checks. Unknown keys are allowed, as in TypeScript. */
+export function exactCheckOf(schema: Schema): ValueCheck {
+  // The application's overwrite may return any string in the place of a nested one.
+  let isOverwritten = overwritesNested(schema)
+  eachNested(schema, (nested) => void (isOverwritten ||= overwritesNested(nested)))
+  return new CheckBuilder(schema, 'exact', [], isOverwritten ? undefined : new Map()).ofType(0)
+}
+
+function overwritesNested(schema: Schema): boolean {
+  return defOf(schema).type !== 'string' && lastOverwriteOf(schema) >= 0
+}
+
 type Entries = Readonly<Record<string, unknown>>
 
 class CheckBuilder {
   readonly #table: TypeTable
   readonly #isStrict: boolean
+  readonly #closesTuples: boolean
   readonly #built = new Map<TypeRef, ValueCheck>()
   readonly #allowsAnyLiteral: boolean
   readonly #suspects: readonly Suspect[]
   readonly #fallbacks = new Map<TypeRef, readonly Schema[]>()
+  readonly #texts: Map<TypeRef, readonly Schema[]> | undefined
 
-  constructor(schema: Schema, mode: 'strict' | 'lenient' | 'warning', suspects: readonly Suspect[]) {
-    this.#table = typeTableOf(schema, { fallbacks: this.#fallbacks })
+  constructor(
+    schema: Schema,
+    mode: 'strict' | 'exact' | 'lenient' | 'warning',
+    suspects: readonly Suspect[],
+    texts?: Map<TypeRef, readonly Schema[]>,
+  ) {
+    this.#texts = texts
+    this.#closesTuples = mode === 'exact'
+    this.#table = typeTableOf(schema, { fallbacks: this.#fallbacks, texts: this.#texts })
     this.#isStrict = mode === 'strict'
     this.#allowsAnyLiteral = mode === 'warning'
     this.#suspects = suspects
@@ -110,8 +133,10 @@ class CheckBuilder {
       return problems[scores.indexOf(Math.max(...scores))]
     }
     const fallbacks = this.#fallbacks.get(ref) ?? []
+    const texts = this.#texts?.get(ref)?.flatMap((schema) => textCheckOf(schema) ?? []) ?? []
     const checkValue: ValueCheck = (value) => {
-      const problem = checkType(value)
+      let problem = checkType(value)
+      if (typeof value === 'string') for (const check of texts) problem ??= check(value)
       return problem === undefined || fallbacks.some((schema) => fallsBackTo(schema, value))
         ? undefined
         : problem
@@ -157,8 +182,21 @@ class CheckBuilder {
     const checks = container.fields
       .toSorted((a, b) => Number(typeof a.type === 'number') - Number(typeof b.type === 'number'))
       .map((field) => this.#ofField(field, names))
-    const isClosed = this.#isStrict || this.#suspectsIn(container, 'closed').length > 0
+    const isClosed =
+      this.#isStrict ||
+      (this.#closesTuples && container.kind === 'array') ||
+      this.#suspectsIn(container, 'closed').length > 0
     if (container.rest !== undefined || isClosed) checks.push(this.#ofRest(container, names))
+    const keys = this.#texts && container.keys?.()
+    const checkKey = keys && textCheckOf(keys)
+    // A key that its schema rejects is an unknown key.
+    if (checkKey)
+      checks.push((value) =>
+        firstProblem('.key', Object.keys(value as Entries), (key) => {
+          const problem = checkKey(key as string)
+          return problem !== undefined && z.safeParse(keys, key).success ? problem : undefined
+        }),
+      )
     for (const name of this.#suspectsIn(container, 'replaced'))
       checks.push((value) =>
         Object.hasOwn(value as Entries, name)

@@ -29,6 +29,8 @@ export interface Container<Ref = TypeRef> {
   readonly hasKeyRule?: true | undefined
   /** In a loose record, `rest` applies only to the keys that this schema accepts. A function, so that JSON omits it. */
   readonly restKeys?: (() => Schema) | undefined
+  /** The schema of the keys of any record that is not made of `fields` alone. JSON omits it too. */
+  readonly keys?: (() => Schema) | undefined
 }
 
 /** A field of a {@link Container}. */
@@ -51,12 +53,17 @@ type AllOf = readonly Schema[]
 interface TableOptions {
   /** Receives the schemas with a default or a `catch`, by type. zod does not hold their values to that type. */
   readonly fallbacks?: Map<TypeRef, readonly Schema[]>
+  /** Receives the schemas that each type describes, where that type has strings. */
+  readonly texts?: Map<TypeRef, readonly Schema[]> | undefined
   /** Gives the table that release 0.10 computed, for its checksum. It has an entry for each schema, and takes defaults from `optin`. */
   readonly isLegacy?: boolean
 }
 
 /** Describes the outputs of a schema. It calls no default, transform or refinement. */
-export function typeTableOf(root: Schema, { fallbacks, isLegacy = false }: TableOptions = {}): TypeTable {
+export function typeTableOf(
+  root: Schema,
+  { fallbacks, texts, isLegacy = false }: TableOptions = {},
+): TypeTable {
   const table: (readonly Option[])[] = []
   const ids = new Map<Schema, number>()
   const indexes = new Map<string, number>()
@@ -75,6 +82,7 @@ export function typeTableOf(root: Schema, { fallbacks, isLegacy = false }: Table
       rest: idOf(option.rest),
       key: idOf(option.key),
       restKeys: option.restKeys && idOf([option.restKeys()]),
+      keys: texts && option.keys && idOf([option.keys()]),
     }
   }
 
@@ -85,17 +93,21 @@ export function typeTableOf(root: Schema, { fallbacks, isLegacy = false }: Table
     if (known !== undefined) return known
     const found: Schema[] = []
     const options = [...new Set(schemas.map((schema) => optionsOf(schema, [], found)).reduce(intersect))]
+    const hasText = texts !== undefined && options.includes('string')
     if (table.length > 0 && options.every((option) => typeof option === 'string')) {
       fallbacks?.set(options, found)
+      if (hasText) texts.set(options, schemas)
       return options
     }
     // Each `Node.optional()` is another schema. An entry for each would repeat every option of `Node`.
-    const content = isLegacy ? id : JSON.stringify([options.map(contentOf), fallbacks && idOf(found)])
+    const content =
+      isLegacy || hasText ? id : JSON.stringify([options.map(contentOf), fallbacks && idOf(found)])
     const same = indexes.get(content)
     const index = same ?? table.push([]) - 1
     indexes.set(id, index).set(content, index)
     if (same !== undefined) return same
     fallbacks?.set(index, found)
+    if (hasText) texts.set(index, schemas)
     table[index] = options.map((option) => (typeof option === 'string' ? option : linked(option)))
     return index
   }
@@ -304,12 +316,20 @@ function recordOf({ keyType, valueType, mode, partial }: z.core.$ZodRecordDef): 
   const fields = names
     .map((key) => key.slice(key.indexOf(':') + 1))
     .map((name) => (isComplete ? fieldOf([name, valueType]) : { name, type: [eitherOf(valueType, absent)] }))
+  const keySchema = (): Schema => keyType
   if (mode === 'loose')
-    return { kind: 'object', fields, rest: [valueType], hasKeyRule: true, restKeys: () => keyType }
+    return {
+      kind: 'object',
+      fields,
+      rest: [valueType],
+      hasKeyRule: true,
+      restKeys: keySchema,
+      keys: keySchema,
+    }
   if (fields.length > 0) return { kind: 'object', fields }
   const def = defOf(keyType)
   const hasKeyRule = def.type !== 'string' || 'format' in def || Boolean(def.checks?.length)
-  return { kind: 'object', fields, rest: [valueType], hasKeyRule: hasKeyRule || undefined }
+  return { kind: 'object', fields, rest: [valueType], hasKeyRule: hasKeyRule || undefined, keys: keySchema }
 }
 
 function intersect(left: readonly Option<AllOf>[], right: readonly Option<AllOf>[]): Option<AllOf>[] {

@@ -33,6 +33,12 @@ export function lastOverwriteOf(schema: Schema): number {
   return defOf(schema).checks?.findLastIndex((check) => changesOutput(overwriteOf(check))) ?? -1
 }
 
+/** The functions of `trim` and the like that a string has passed last. */
+export function normalizersOf(schema: Schema): ((text: string) => string)[] {
+  const checks = defOf(schema).checks?.slice(lastOverwriteOf(schema) + 1) ?? []
+  return checks.flatMap(({ _zod }) => (_zod.def as { tx?: (text: string) => string }).tx ?? [])
+}
+
 function overwrites(schema: Schema): boolean {
   return defOf(schema).checks?.some((check) => overwriteOf(check) !== undefined) === true
 }

@@ -8,7 +8,7 @@ import { DataHandler } from '../parts/data-handler.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
 import { isOmitted } from './fitting-schema.ts'
 import { hasWritten, isLegacyRecord, type Place, placesOf, unsafeChange } from './packed-place.ts'
-import { PackedRecords } from './packed-records.ts'
+import { RecordCheck } from './record-check.ts'
 import {
   decodeRecordedSchema,
   type RecordedSchema,
@@ -82,7 +82,7 @@ export class PackedTypes {
   }
 
   /** A check of the events and folds that were written without recorded types, or whose untyped keys now have a type, if any. */
-  unprovenRecords(recorded: string | undefined): PackedRecords | undefined {
+  unprovenRecords(recorded: string | undefined): RecordCheck | undefined {
     const stored = decodeRecordedSchema(recorded ?? '{}')
     return this.#records(contradictionCheckOf, (place) => {
       const was = stored.packed[place.key]
@@ -94,7 +94,7 @@ export class PackedTypes {
   }
 
   /** The check by which the stored events decide about {@link eventProblems}, if there are any. */
-  changedEvents(stored: RecordedSchema): PackedRecords | undefined {
+  changedEvents(stored: RecordedSchema): RecordCheck | undefined {
     return this.#records(changeCheckOf, (place) => {
       const change = this.#isEvent(place) ? this.#refusedChange(place, stored) : undefined
       return change && [change]
@@ -102,7 +102,7 @@ export class PackedTypes {
   }
 
   /** A check of the events whose new type has been accepted, if a node with an earlier type may have written since. */
-  mixedEvents(stored: RecordedSchema, hasAccepted: boolean): PackedRecords | undefined {
+  mixedEvents(stored: RecordedSchema, hasAccepted: boolean): RecordCheck | undefined {
     return this.#records(contradictionCheckOf, (place) => {
       const { key, type, checksum } = place
       const change = hasAccepted && this.#isEvent(place) && this.#refusedChange(place, stored)
@@ -114,6 +114,24 @@ export class PackedTypes {
       if (isLast && !accepted.isMixed) return undefined
       const since = typeChangeOf((isLast && was.earlier?.at(-1)) || was.type, type)
       return since?.isHarmless === false ? [since] : undefined
+    })
+  }
+
+  /** Whether the types allow a change in this field that its stored values may not fit, and no refusal depends on them. */
+  isNarrowed(id: string, field: number, stored: RecordedSchema): boolean {
+    return this.#places.some((place) => {
+      const was = place.id === id && place.field === field ? stored.packed[place.key] : undefined
+      if (was === undefined || was.writers.at(-1) === place.checksum || isLegacyRecord(place, was))
+        return false
+      const widening = wideningOf(was.type, place.type)
+      if (this.#outline[id]!.kind === 'table' && !this.#hasRows(place)) return false
+      // Changed rules read the rows too, but their fingerprints lack `partial` and the class of an instance.
+      if (this.#hasRows(place)) return widening === undefined && unsafeChange(place, stored) === undefined
+      if (widening !== undefined)
+        return (widening.typesOutput && !isOmitted(was)) || (widening.typesKey && hasWritten(place, was))
+      if (stored.accepted?.[place.key]?.checksum !== place.checksum)
+        return this.#refusedChange(place, stored) === undefined
+      return typeChangeOf(was.type, place.type)!.isHarmless
     })
   }
 
@@ -227,9 +245,9 @@ export class PackedTypes {
   #records(
     checkOf: typeof changeCheckOf,
     changesOf: (place: Place) => readonly TypeChange[] | undefined,
-  ): PackedRecords | undefined {
+  ): RecordCheck | undefined {
     const handlers = this.#handlers.flatMap((handler) => (handler instanceof DataHandler ? [handler] : []))
-    const records = new PackedRecords(handlers, (id, field, schema) => {
+    const records = new RecordCheck(handlers, (id, field, schema) => {
       const chosen = this.#places
         .filter((place) => place.id === id && place.field === field)
         .map(changesOf)

@@ -16,6 +16,8 @@ export interface RecordedSchema {
   readonly accepted?: Readonly<Record<string, AcceptedType>> | undefined
   /** A leader has checked the stored values against the packed types with this checksum. It holds only at this offset. */
   readonly checked?: { readonly checksum: string; readonly offset: number } | undefined
+  /** By record id and position: what is known about the fields whose types need a check of their own. Release 0.12 recorded none. */
+  readonly proofs?: Readonly<Record<string, Readonly<Record<string, FieldProof>>>> | undefined
   /** Checksums of the last few definitions that wrote, oldest first. Returning to one of them is a rollback. */
   readonly writers: readonly string[]
   /** The checksum of a definition that has written although the stored rows have not passed its new rules. `rules` lacks those. */
@@ -32,6 +34,9 @@ export interface RecordedType {
   /** Checksums of the last few types that wrote. */
   readonly writers: readonly string[]
 }
+
+/** The stored values of a field have the type with this checksum: all of them, or only the events up to an offset. */
+export type FieldProof = readonly [checksum: string, until?: number]
 
 /** A type that fitted the stored events, although it does not describe every value of the type before it. */
 interface AcceptedType {
@@ -54,6 +59,7 @@ export function withWriter(writers: readonly string[], checksum: string): string
 /** The packed types are stored among the rules, because a leader of release 0.9 preserves unknown keys only there. */
 const packedKey = 'packed-1'
 const checksKey = 'packed-checks-1'
+const proofsKey = 'field-types-1'
 
 /**
  * The text for the log. It is an outline with one more key, since releases that do not know it take it for the announcement
@@ -65,12 +71,15 @@ export function encodeRecordedSchema({
   packed,
   accepted,
   checked,
+  proofs,
   writers,
   unverified,
   masked,
 }: RecordedSchema): string {
   const rules = {
     ...byId,
+    // Release 0.12 writes it back before the packed types. In another place, each of its terms would change the text.
+    ...(proofs && { [proofsKey]: proofs }),
     ...(Object.keys(packed).length > 0 && { [packedKey]: packed }),
     ...((accepted ?? checked) && { [checksKey]: { accepted, checked } }),
   }
@@ -80,7 +89,12 @@ export function encodeRecordedSchema({
 /** Also reads the plain outline of an announcement, which has no rules. */
 export function decodeRecordedSchema(text: string): RecordedSchema {
   const { recorded, ...outline } = JSON.parse(text) as { readonly recorded?: Omit<RecordedSchema, 'outline'> }
-  const { [packedKey]: packed = {}, [checksKey]: checks = {}, ...rules } = recorded?.rules ?? {}
+  const {
+    [packedKey]: packed = {},
+    [checksKey]: checks = {},
+    [proofsKey]: proofs,
+    ...rules
+  } = recorded?.rules ?? {}
   const { accepted, checked } = checks as Pick<RecordedSchema, 'accepted' | 'checked'>
   return {
     outline,
@@ -88,6 +102,7 @@ export function decodeRecordedSchema(text: string): RecordedSchema {
     packed: packed as unknown as RecordedSchema['packed'],
     accepted,
     checked,
+    proofs: proofs as unknown as RecordedSchema['proofs'],
     writers: recorded?.writers ?? [],
     unverified: recorded?.unverified,
     masked: recorded?.masked,

@@ -8,10 +8,12 @@ import {
   reconcile,
   versionsOf,
 } from '../../schema/evolution/outline-changes.ts'
+import { contradictionCheckOf } from '../../schema/packed/value-check.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import type { State } from '../image/state.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
 import { DryRun } from './dry-run.ts'
+import { type Doubts, FieldTypes, recordCheckOf, rowCheckOf, type TypedField } from './field-types.ts'
 import { encodeFitting, type SchemaRoom } from './fitting-schema.ts'
 import { PackedTypes } from './packed-types.ts'
 import { PendingRows } from './pending-rows.ts'
@@ -23,7 +25,7 @@ import {
   type Rules,
   withWriter,
 } from './recorded-schema.ts'
-import { contradictionsOf, type PartChange, rulesOf, type Violation, violationsOf } from './stored-values.ts'
+import { type PartChange, rulesOf, type Violation, violationsOf, wrongRowsOf } from './stored-values.ts'
 
 /** What the writer of a batch knows beside its state. */
 export interface SchemaWriter {
@@ -38,6 +40,7 @@ export class SchemaCheck {
   readonly packed: PackedTypes
   readonly #compiled: Compiled
   readonly #outline: Outline
+  readonly #types: FieldTypes
   /** The slots of the tables that have migrations. */
   readonly #migrating: readonly number[]
   #own: { readonly rules: Rules; readonly checksum: string } | undefined
@@ -45,11 +48,14 @@ export class SchemaCheck {
   #current: { readonly recorded: string; readonly stage: string } | undefined
   /** The recorded schema that passed {@link assertCompatible} last. */
   #compatible: string | undefined
+  /** A start asks many times about one text. */
+  #decoded: { readonly text: string; readonly stored: RecordedSchema } | undefined
 
   constructor(compiled: Compiled, outline: Outline) {
     this.#compiled = compiled
     this.#outline = outline
     this.packed = new PackedTypes(compiled.handlers, outline)
+    this.#types = new FieldTypes(compiled.handlers, this.packed, () => this.checksum)
     this.#migrating = compiled.handlers
       .filter(({ shape }) => 'migrated' in shape)
       .map(({ slot }) => slot.index)
@@ -58,7 +64,7 @@ export class SchemaCheck {
   /** Checks what the outlines alone can tell. @throws STORE_DEFINITION_CHANGED */
   assertCompatible(recorded: string | undefined): void {
     if (recorded === undefined || recorded === this.#compatible) return
-    const stored = decodeRecordedSchema(recorded).outline
+    const stored = this.#decode(recorded).outline
     const { problems } = reconcile(stored, this.#outline, (was, added) => was.name === added.name)
     for (const [id, was] of Object.entries(stored)) {
       const now = this.#outline[id]
@@ -77,13 +83,13 @@ export class SchemaCheck {
    * @throws STORE_DEFINITION_CHANGED
    */
   assertPackedTypes(recorded: string): void {
-    const problems = this.packed.problems(decodeRecordedSchema(recorded))
+    const problems = this.packed.problems(this.#decode(recorded))
     if (problems.length > 0) throw definitionChanged(problems)
   }
 
   /** The same for events, where the stored ones are not at hand. It follows a leader that has read them. @throws STORE_DEFINITION_CHANGED */
   assertEventTypes(recorded: string | undefined, { offset }: State): void {
-    const stored = decodeRecordedSchema(recorded ?? '{}')
+    const stored = this.#decode(recorded ?? '{}')
     const problems = this.packed.isChecked(stored, offset) ? [] : this.packed.eventProblems(stored)
     if (problems.length > 0) throw definitionChanged(problems)
   }
@@ -92,7 +98,7 @@ export class SchemaCheck {
   explain(recorded: string | undefined, cause: unknown): unknown {
     const isUnreadable = cause instanceof StoreError && cause.cause instanceof UnreadableBytesError
     if (recorded === undefined || !isUnreadable) return cause
-    const problems = Object.entries(decodeRecordedSchema(recorded).outline).flatMap(([id, was]) => {
+    const problems = Object.entries(this.#decode(recorded).outline).flatMap(([id, was]) => {
       const now = this.#outline[id]
       return now === undefined || now.name !== cause.details['type'] ? [] : partDifferences(was, now)
     })
@@ -115,7 +121,7 @@ export class SchemaCheck {
   ): Generator<void, Violation | undefined, undefined> {
     if (recorded === undefined) return undefined
     this.assertPackedTypes(recorded)
-    const stored = decodeRecordedSchema(recorded)
+    const stored = this.#decode(recorded)
     const withoutRules = { ...stored, rules: {}, packed: {} }
     const isUnverified = stored.unverified === this.checksum
     const skipsRules = isRolling && !isUnverified && stored.writers.includes(this.checksum)
@@ -133,7 +139,7 @@ export class SchemaCheck {
     state: State,
   ): Generator<Violation | undefined, void, undefined> {
     if (recorded === undefined) return
-    const stored = decodeRecordedSchema(recorded)
+    const stored = this.#decode(recorded)
     // Skip the rules of fields that no writer has known, because no row has a value for them.
     const rules = Object.entries(stored.rules).map(([id, before]) => {
       const known = stored.outline[id] === undefined ? Infinity : latestFields(stored.outline[id]).length
@@ -149,22 +155,30 @@ export class SchemaCheck {
     recorded: string | undefined,
     state: State,
   ): Generator<string | undefined, void, undefined> {
-    const stored = decodeRecordedSchema(recorded ?? '{}')
+    const stored = this.#decode(recorded ?? '{}')
     if (this.packed.isChecked(stored, state.offset)) return
     for (const handler of this.#compiled.handlers) {
-      const { ids, index } = handler.slot
-      const image = state.images[index]
+      const image = state.images[handler.slot.index]
       if (image === handler.empty || image instanceof PendingRows) continue
-      yield* contradictionsOf(handler, image, (field) =>
-        this.packed.isUnrecorded(ids.join('.'), field, stored),
-      )
+      yield* wrongRowsOf(this.#unrecorded(handler, stored), image, true)
     }
+  }
+
+  /** The fields whose stored values may lack their types, although the store opens. */
+  doubts(recorded: string | undefined): Doubts {
+    return recorded === undefined ? new Map() : this.#types.doubts(this.#decode(recorded))
+  }
+
+  /** `recorded`, with the results of a check of some {@link doubts}. */
+  withProofs(recorded: string, checked: Doubts): string {
+    const stored = this.#decode(recorded)
+    return encodeRecordedSchema({ ...stored, proofs: this.#types.update(stored, checked) })
   }
 
   /** `recorded`, with the note that the values stored at `offset` have been checked against the packed types. */
   withCheck(recorded: string, offset: number): string {
     const checked = { checksum: this.packed.checksum, offset }
-    return encodeRecordedSchema({ ...decodeRecordedSchema(recorded), checked })
+    return encodeRecordedSchema({ ...this.#decode(recorded), checked })
   }
 
   /** The recorded schema of an image that is saved without a store. It has no rules, and is undefined without packed values. */
@@ -176,23 +190,36 @@ export class SchemaCheck {
 
   /** Checks the snapshot of a store with the recorded schema against this definition. */
   dryRun(recorded: string): DryRun {
-    const stored = decodeRecordedSchema(recorded)
-    return new DryRun(this.#compiled, (handler) => this.#changeOf(handler, stored))
+    const stored = this.#decode(recorded)
+    // A start trusts a definition that looks like that of release 0.12, to cost nothing more. A dry run need not.
+    const doubted = [...this.#types.doubts({ ...stored, proofs: stored.proofs ?? {} }).keys()]
+    return new DryRun(this.#compiled, {
+      changeOf: (handler) => this.#changeOf(handler, stored),
+      typeChecksOf: (handler) => [
+        rowCheckOf(doubted.filter((field) => field.handler === handler)),
+        rowCheckOf(this.#unrecorded(handler, stored), contradictionCheckOf),
+      ],
+      recordChecks: [
+        recordCheckOf(doubted),
+        this.packed.unprovenRecords(recorded),
+        this.packed.mixedEvents(stored, false),
+      ].filter((check) => check !== undefined),
+    })
   }
 
   /** The outline that `state` was written with. A store of an earlier release has none recorded until its next write. */
   storedOutline(recorded: string | undefined, state: State): Outline {
-    return decodeRecordedSchema(recorded ?? this.update(undefined, state, false) ?? '{}').outline
+    return this.#decode(recorded ?? this.update(undefined, state, false) ?? '{}').outline
   }
 
   /** Whether this definition has written to the store, so that going back to it is a rollback. */
   hasWritten(recorded: string | undefined): boolean {
-    return recorded !== undefined && decodeRecordedSchema(recorded).writers.includes(this.checksum)
+    return recorded !== undefined && this.#decode(recorded).writers.includes(this.checksum)
   }
 
   /** Whether this definition wrote last, and the stored rows have passed its rules, so that {@link verify} reads none. */
   isCurrent(recorded: string | undefined): boolean {
-    const stored = decodeRecordedSchema(recorded ?? '{}')
+    const stored = this.#decode(recorded ?? '{}')
     const { outline, writers, unverified } = stored
     return (
       writers.at(-1) === this.checksum &&
@@ -221,7 +248,7 @@ export class SchemaCheck {
   ): string | undefined {
     const stage = `${this.#stageOf(state)}${hasPassed ? '' : '?'}${hasAccepted ? '!' : ''}`
     if (this.#current?.stage === stage && this.#current.recorded === recorded) return undefined
-    const stored = decodeRecordedSchema(recorded ?? '{}')
+    const stored = this.#decode(recorded ?? '{}')
     const own = this.#ownRules()
     const outline = { ...this.#outline }
     const rules = { ...stored.rules, ...own.rules }
@@ -259,6 +286,7 @@ export class SchemaCheck {
       rules,
       packed: this.packed.update({ ...stored, outline: merged }, hasPassed, hasAccepted, true),
       accepted: this.packed.updateAccepted(stored, hasAccepted),
+      proofs: this.#types.update(stored),
       writers: withWriter(stored.writers, own.checksum),
       unverified,
       masked: masked.length === 0 ? undefined : masked,
@@ -279,6 +307,18 @@ export class SchemaCheck {
       if (change !== undefined && !(state.images[handler.slot.index] instanceof PendingRows))
         yield* violationsOf(handler, state, change)
     }
+  }
+
+  #decode(text: string): RecordedSchema {
+    if (this.#decoded?.text !== text) this.#decoded = { text, stored: decodeRecordedSchema(text) }
+    return this.#decoded.stored
+  }
+
+  /** The fields of a table or a value that were written without a record of their packed types. */
+  #unrecorded(handler: PartHandler, stored: RecordedSchema): TypedField[] {
+    return this.#types
+      .of(handler)
+      .filter(({ id, position }) => this.packed.isUnrecorded(id, position, stored))
   }
 
   #changeOf({ slot }: PartHandler, stored: RecordedSchema): PartChange | undefined {

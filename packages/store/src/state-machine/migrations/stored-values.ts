@@ -16,6 +16,7 @@ import type { State } from '../image/state.ts'
 import { describeDuplicate } from '../image/unique-values.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
 import { TableHandler } from '../parts/table-handler.ts'
+import { rowCheckOf, type TypedField } from './field-types.ts'
 
 /** The rule for a whole row or value. */
 const whole = '*'
@@ -150,32 +151,34 @@ function packedCheckOf(schema: Schema, changes: readonly TypeChange[]): ValueChe
   return changes.length === 0 ? undefined : changeCheckOf(schema, changes)
 }
 
-/** Checks the chosen fields of a table or a value against their types. It yields once for each row, and ends with the first warning. */
-export function* contradictionsOf(
-  handler: PartHandler,
+/**
+ * Checks some fields of one table, or a `value`, against their types. It yields once for each row, and ends with the first warning.
+ *
+ * @param isUnrecorded - the fields have packed values whose types were not recorded
+ */
+export function* wrongRowsOf(
+  fields: readonly TypedField[],
   image: unknown,
-  isChosen: (field: number) => boolean,
+  isUnrecorded = false,
 ): Generator<string | undefined, void, undefined> {
-  const { name, part } = handler.slot
-  const consequence = 'An earlier definition wrote it, and readers get a packed value unchanged'
-  if (part.kind === 'value' && isChosen(0)) {
-    const problem = contradictionCheckOf(part.schema as Schema)(image)
-    yield problem && `${name}${problem}. ${consequence}; set the value again`
+  const handler = fields[0]?.handler
+  if (handler === undefined) return
+  const check = rowCheckOf(fields, isUnrecorded ? contradictionCheckOf : undefined)
+  const cause = `An earlier definition wrote it${isUnrecorded ? ', and readers get a packed value unchanged' : ''}`
+  if (!(handler instanceof TableHandler)) {
+    const wrong = check(image)
+    return yield wrong && `${wrong.problem}. ${cause}; set the value again`
   }
-  if (!(handler instanceof TableHandler)) return
-  const checks = handler.fields.fields
-    .filter((_, i) => isChosen(i))
-    .map((field) => [field.name, contradictionCheckOf(field.schema as Schema)] as const)
-  if (checks.length === 0) return
   for (const row of image as Iterable<AnyRow>) {
-    for (const [field, check] of checks) {
-      const problem = check(row[field])
-      if (problem === undefined) continue
-      const advice = 'correct such rows, or append a migration whose fields describe both forms'
-      yield `${name}.${field}${problem} (in row ${JSON.stringify(handler.keyOf(row))}). ${consequence}; ${advice}`
-      return
+    const wrong = check(row)
+    if (wrong === undefined) yield undefined
+    else {
+      const isKey = handler.shape.kind === 'table' && wrong.field.position < handler.shape.key
+      const advice = isKey
+        ? 'a lookup by the new form of the key misses such rows, so delete each by its stored key and set it again'
+        : 'correct such rows, or append a migration whose fields describe both forms'
+      return yield `${wrong.problem} (in row ${JSON.stringify(handler.keyOf(row))}). ${cause}; ${advice}`
     }
-    yield undefined
   }
 }
 

@@ -1,0 +1,117 @@
+/** The part of a dry run that reads the history and the log. */
+import { sleep } from '@quorate/base'
+import type { StoreNode } from '../assembly/store-node.ts'
+import { decodeStored, unknownEvent } from '../client/events/event-decoder.ts'
+import { StoreError } from '../errors.ts'
+import { offsetOfSnapshot } from '../node/replica/snapshot.ts'
+import { retained } from '../node/schema/stored-misfits.ts'
+import { bytesPerTurn } from '../node/watch/earlier-state.ts'
+import { isErasure } from '../protocol/history/erasure.ts'
+import type { EventEntry } from '../protocol/history/history-entry.ts'
+import type { Any } from '../schema/definition/any.ts'
+import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
+import type { DryRun } from '../state-machine/migrations/dry-run.ts'
+import type { Misfit } from '../state-machine/migrations/record-check.ts'
+
+type RejectedEvent = Omit<Misfit, 'id'>
+
+interface EventFindings {
+  readonly checked: number
+  readonly rejected: number
+  readonly listed: readonly RejectedEvent[]
+}
+
+/** Checks the events of the permanent history, and those in the log that a leader would check. */
+export async function eventFindings(
+  node: StoreNode<Any>,
+  catalog: EventCatalog,
+  { recordChecks }: DryRun,
+  { until, maxListed, signal }: { until: number; maxListed: number; signal: AbortSignal | undefined },
+): Promise<EventFindings | undefined> {
+  const { historyStart, eventHistory, parts } = node
+  const events = { checked: 0, rejected: 0, listed: [] as RejectedEvent[] }
+  const add = ({ offset, type, message }: RejectedEvent): void => {
+    if (++events.rejected <= maxListed) events.listed.push({ offset, type, message })
+  }
+  const misfitOf = (record: Uint8Array, offset: number): Misfit | undefined =>
+    recordChecks.flatMap((check) => [...check.check(record, offset - 1)]).find(Boolean)
+  if (historyStart !== undefined) {
+    for await (const page of (await eventHistory.export(signal)).events(historyStart, until)) {
+      for (const event of page) {
+        if (isErasure(event.record)) continue
+        events.checked += 1
+        const rejected =
+          rejectionOf(event, catalog, eventHistory.recordedNames) ?? misfitOf(event.record, event.offset)
+        if (rejected !== undefined) add(rejected)
+      }
+      await sleep(parts.clock, 0, signal)
+    }
+  }
+  // A permanent history lacks the records of folds.
+  const isInLog = (id: string): boolean => historyStart === undefined || catalog.fieldsOf(id) === undefined
+  if (recordChecks.some(({ typeIds }) => [...typeIds].some(isInLog))) {
+    for await (const { records, after } of pacedLog(node, 0, until, signal)) {
+      const found = recordChecks.flatMap((check) =>
+        [...check.check(records, after)].filter((each) => each !== undefined),
+      )
+      if (historyStart === undefined) catalog.scan(records, () => (events.checked += 1))
+      for (const [misfit] of Map.groupBy(found, ({ offset }) => offset).values())
+        if (isInLog(misfit!.id)) add(misfit!)
+    }
+  }
+  return historyStart === undefined && events.rejected === 0 ? undefined : events
+}
+
+/** Why a start on this node's files would fail in its replay of the records after the latest snapshot. */
+export async function replayProblem(
+  node: StoreNode<Any>,
+  run: DryRun,
+  until: number,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  let after = 0
+  for await (const { contents } of node.parts.ordering.readSnapshots?.() ?? []) {
+    const latest = await offsetOfSnapshot(contents)
+    await latest.close()
+    after = latest.offset
+    break
+  }
+  for await (const { records } of pacedLog(node, after, until, signal)) {
+    const problem = run.unreadable(records)
+    if (problem !== undefined)
+      return `${problem}; or take a snapshot on every node first, because only the log still has such a record`
+  }
+  return undefined
+}
+
+async function* pacedLog(
+  node: StoreNode<Any>,
+  after: number,
+  until: number,
+  signal: AbortSignal | undefined,
+): ReturnType<typeof retained> {
+  let bytes = 0
+  for await (const some of retained(node.records, { after, until })) {
+    yield some
+    if ((bytes += some.records.length) < bytesPerTurn) continue
+    bytes = 0
+    await sleep(node.parts.clock, 0, signal)
+  }
+}
+
+function rejectionOf(
+  event: EventEntry,
+  catalog: EventCatalog,
+  names: ReadonlyMap<string, string>,
+): RejectedEvent | undefined {
+  const { offset } = event
+  try {
+    const decoded = decodeStored(catalog, event)
+    if (decoded === undefined) throw unknownEvent(catalog, event, names)
+    const message = catalog.violationIn(decoded)
+    return message === undefined ? undefined : { offset, type: decoded.type, message }
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error
+    return { offset, type: error.details['type'] as string, message: error.message }
+  }
+}

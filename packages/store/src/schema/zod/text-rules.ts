@@ -1,0 +1,67 @@
+import { hasConversions, normalizersOf } from './conversions.ts'
+import { defOf, resolved, type Schema } from './walk.ts'
+
+/** Says why a string is no output of a schema, in words that continue the value's name. */
+export type TextCheck = (text: string) => string | undefined
+
+const accepts: TextCheck = () => undefined
+const rejects: TextCheck = () => ' is stored as a string'
+
+/**
+ * Checks what a schema says about its strings apart from its rules: that `trim` or the like has run, and the form of a template
+ * literal. Undefined if it says nothing.
+ */
+export function textCheckOf(schema: Schema): TextCheck | undefined {
+  const check = checkOf(schema, [])
+  return check === accepts || check === rejects ? undefined : check
+}
+
+/** The normalizers that a schema applies itself, or on the input side of a pipe that passes their result on. */
+export function ownNormalizersOf(schema: Schema): ((text: string) => string)[] {
+  const def = defOf(schema)
+  if (def.type === 'string') return normalizersOf(schema)
+  if (def.type !== 'pipe' || 'transform' in def || hasConversions(def.out) || def.checks?.length) return []
+  return [...ownNormalizersOf(def.in), ...ownNormalizersOf(def.out)]
+}
+
+function checkOf(schema: Schema, outer: readonly Schema[]): TextCheck {
+  if (outer.includes(schema)) return rejects
+  const inner = (nested: Schema): TextCheck => checkOf(nested, [...outer, schema])
+  const def = defOf(schema)
+  const normalizers = ownNormalizersOf(schema)
+  // Of `toLowerCase` and `toUpperCase`, only the later one shows in an output, so they count together.
+  if (normalizers.length > 0)
+    return (text) =>
+      normalizers.reduce((result, normalize) => normalize(result), text) === text
+        ? undefined
+        : ' is stored as text that its schema would now trim or normalize, or whose case it would change'
+  switch (def.type) {
+    case 'template_literal':
+      return (text) => (schema._zod.pattern!.test(text) ? undefined : ' does not match its template literal')
+    case 'enum':
+    case 'literal':
+      return (text) => (schema._zod.values?.has(text) === false ? rejects(text) : undefined)
+    case 'union': {
+      const checks = def.options.map(inner).filter((check) => check !== rejects)
+      if (checks.length === 0) return rejects
+      if (checks.includes(accepts)) return accepts
+      return (text) => {
+        const problems = checks.map((check) => check(text))
+        return problems.includes(undefined) ? undefined : problems.find((each) => each !== rejects(text))
+      }
+    }
+    case 'pipe':
+      return inner(def.out)
+    case 'lazy':
+      return inner(resolved(schema))
+    case 'string':
+    case 'any':
+    case 'unknown':
+    case 'transform':
+    case 'custom':
+    case 'intersection':
+      return accepts
+    default:
+      return 'innerType' in def ? inner(def.innerType) : rejects
+  }
+}
