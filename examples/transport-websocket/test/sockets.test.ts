@@ -27,7 +27,7 @@ t.test('port 80 is not taken for a free port, although a URL omits it', async (t
 })
 
 t.test('both ends probe an idle connection, so that a vanished peer does not stay', async (t) => {
-  const keepAlive = t.capture(Socket.prototype, 'setKeepAlive', Socket.prototype.setKeepAlive)
+  const keepAlive = t.capture(Socket.prototype, 'setKeepAlive', Reflect.get(Socket.prototype, 'setKeepAlive'))
   await using listener = await webSocketTransport().listen('127.0.0.1:0', echo)
   await using connection = await webSocketTransport().connect(listener.address)
   await connection.request(Uint8Array.of(7))
