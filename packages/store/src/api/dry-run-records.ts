@@ -12,6 +12,7 @@ import type { Any } from '../schema/definition/any.ts'
 import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
 import type { DryRun } from '../state-machine/migrations/dry-run.ts'
 import type { Misfit } from '../state-machine/migrations/record-check.ts'
+import { recordsInSnapshot } from './offline/snapshot-records.ts'
 
 type RejectedEvent = Omit<Misfit, 'id'>
 
@@ -62,26 +63,41 @@ export async function eventFindings(
   return historyStart === undefined && events.rejected === 0 ? undefined : events
 }
 
-/** Why a start on this node's files would fail in its replay of the records after the latest snapshot. */
+/** Why a start on this node's files would fail, in its latest snapshot or in the replay of the records after it. */
 export async function replayProblem(
   node: StoreNode<Any>,
   run: DryRun,
   until: number,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
+  for await (const records of replayed(node, until, signal)) {
+    const problem = run.unreadable(records)
+    if (problem !== undefined)
+      return `${problem}; or take a snapshot on every node first, because only a replaced record needs that`
+  }
+  return undefined
+}
+
+async function* replayed(
+  node: StoreNode<Any>,
+  until: number,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Uint8Array, void, undefined> {
   let after = 0
   for await (const { contents } of node.parts.ordering.readSnapshots?.() ?? []) {
     const latest = await offsetOfSnapshot(contents)
-    await latest.close()
     after = latest.offset
+    try {
+      for await (const records of recordsInSnapshot(latest.contents)) {
+        yield records
+        await sleep(node.parts.clock, 0, signal)
+      }
+    } finally {
+      await latest.close()
+    }
     break
   }
-  for await (const { records } of pacedLog(node, after, until, signal)) {
-    const problem = run.unreadable(records)
-    if (problem !== undefined)
-      return `${problem}; or take a snapshot on every node first, because only the log still has such a record`
-  }
-  return undefined
+  for await (const { records } of pacedLog(node, after, until, signal)) yield records
 }
 
 async function* pacedLog(

@@ -421,6 +421,26 @@ t.test(
   },
 )
 
+t.test('a dry run reports a replaced row that the latest snapshot still has', async (t) => {
+  const [before, after] = [holdingValue(text.nullable(), ''), holdingValue(text, '')]
+  const place = inMemory()
+  await using store = await open(before, place)
+  await store.execute.put({ v: null })
+  await store.snapshot()
+  await store.execute.put({ v: 'a' })
+  await store.close()
+  t.match(await findingsOf(before, after, place), [/r is no longer nullable.*take a snapshot/])
+  await t.rejects(open(after, place), { code: 'STORE_DEFINITION_CHANGED' })
+})
+
+t.test('a loose key that has gained another type still warns after the next write', async (t) => {
+  const place = inMemory()
+  const typed = holding('event', z.looseObject({ flag: z.boolean().optional() }))
+  await deploy(holding('event', z.looseObject({})), place, { flag: 1 })
+  for (const start of ['first', 'second'])
+    t.match(await warningsOf(typed, place, {}), [/r\.v\.flag is stored as number/], start)
+})
+
 t.test('the proofs have the format of version 1', async (t) => {
   const [older, newer] = [two, three].map((v) =>
     engineOf({ r: event(1, { id: text, v, name: text.trim() }) }),

@@ -59,7 +59,7 @@ export class DryRun {
     return this.#compiled.handlers.some((handler) => this.#differenceOf(handler) !== undefined)
   }
 
-  /** Why a replay would fail at one of these records of the log, even if a later one has replaced it. */
+  /** Why a replay would fail at one of these records, even if a later one has replaced it. */
   unreadable(records: Uint8Array): string | undefined {
     for (const from of each(records)) {
       const count = from.array() - 2

@@ -127,8 +127,7 @@ export class PackedTypes {
       if (this.#outline[id]!.kind === 'table' && !this.#hasRows(place)) return false
       // Changed rules read the rows too, but their fingerprints lack `partial` and the class of an instance.
       if (this.#hasRows(place)) return widening === undefined && unsafeChange(place, stored) === undefined
-      if (widening !== undefined)
-        return (widening.typesOutput && !isOmitted(was)) || (widening.typesKey && hasWritten(place, was))
+      if (widening !== undefined) return (widening.typesOutput && !isOmitted(was)) || widening.typesKey
       if (stored.accepted?.[place.key]?.checksum !== place.checksum)
         return this.#refusedChange(place, stored) === undefined
       return typeChangeOf(was.type, place.type)!.isHarmless
