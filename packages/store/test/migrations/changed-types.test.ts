@@ -441,6 +441,13 @@ t.test('a loose key that has gained another type still warns after the next writ
     t.match(await warningsOf(typed, place, {}), [/r\.v\.flag is stored as number/], start)
 })
 
+t.test("a table's loose key warns if zod takes its date for an object", async (t) => {
+  const place = inMemory()
+  await deploy(holding('table', z.looseObject({})), place, { at: new Date(0) })
+  const typed = holding('table', z.looseObject({ at: z.object({}).optional() }))
+  t.match(await warningsOf(typed, place), [/r\.v\.at is stored as date/])
+})
+
 t.test('the proofs have the format of version 1', async (t) => {
   const [older, newer] = [two, three].map((v) =>
     engineOf({ r: event(1, { id: text, v, name: text.trim() }) }),

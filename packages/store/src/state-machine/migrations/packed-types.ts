@@ -123,11 +123,11 @@ export class PackedTypes {
       const was = place.id === id && place.field === field ? stored.packed[place.key] : undefined
       if (was === undefined || was.writers.at(-1) === place.checksum || isLegacyRecord(place, was))
         return false
-      const widening = wideningOf(was.type, place.type)
       if (this.#outline[id]!.kind === 'table' && !this.#hasRows(place)) return false
+      const widening = wideningOf(was.type, place.type)
+      if (widening !== undefined) return widening.typesKey || (widening.typesOutput && !isOmitted(was))
       // Changed rules read the rows too, but their fingerprints lack `partial` and the class of an instance.
-      if (this.#hasRows(place)) return widening === undefined && unsafeChange(place, stored) === undefined
-      if (widening !== undefined) return (widening.typesOutput && !isOmitted(was)) || widening.typesKey
+      if (this.#hasRows(place)) return unsafeChange(place, stored) === undefined
       if (stored.accepted?.[place.key]?.checksum !== place.checksum)
         return this.#refusedChange(place, stored) === undefined
       return typeChangeOf(was.type, place.type)!.isHarmless
