@@ -70,6 +70,20 @@ async function batchesReadBy(definition: Any, place: Reopen): Promise<number> {
   return count
 }
 
+/** The findings and warnings when a store of release 0.12, in which `put` has run, gets a further part. */
+async function alarmsOf(make: () => Any, v?: unknown): Promise<string[]> {
+  const place = inMemory()
+  await deploy(ofLastRelease(make()), place, v)
+  const next = { ...make(), further: value(9, z.int(), 0) }
+  return [...(await findingsOf(make(), next, place)), ...(await warningsOf(next, place))]
+}
+
+/** A definition whose command `put` writes this row without parsing it as an input. */
+function writing(fields: Any, row: object): Any {
+  const r = table(1, fields, { key: 'id', writes: 'output' })
+  return { r, put: command({ r }, { v: z.unknown() }, (tx: Any) => tx.r.set(row)) }
+}
+
 function holdingValue(v: z.ZodType, initial: unknown): Any {
   const r = value(1, v, initial, exact as Any)
   return { r, put: command({ r }, { v }, (tx, input) => tx.r.set(input.v)) }
@@ -120,7 +134,7 @@ const hidden: Record<string, Case> = {
   toLowerCase: [text, text.toLowerCase(), 'ann', 'Ann', altered],
   'trim in the place of toUpperCase': [text.toUpperCase(), text.trim(), 'A', ' A', altered],
   'another form of normalize': [text.normalize('NFD'), text.normalize('NFC'), 'e', '\u00e9', altered],
-  'trim before a pipe': [text.pipe(text), text.trim().pipe(text), 'a', ' a', altered],
+  'trim after a pipe': [text.pipe(text), text.pipe(text.trim()), 'a', ' a', altered],
   'trim in a set': [z.set(text), z.set(text.trim()), new Set(['a']), new Set([' a']), altered],
   "trim in a record's key": [
     z.record(text, text),
@@ -318,6 +332,12 @@ t.test('text that the schema can produce causes no warning', async (t) => {
       [],
     )
   }
+})
+
+t.test('a write does not pass the input side of a pipe, so only a key warns of that', async (t) => {
+  const email = text.toLowerCase().pipe(z.email())
+  t.same(await alarmsOf(() => writing({ id: text, email }, { id: 'a', email: 'Ann@example.com' })), [])
+  t.match(await alarmsOf(() => writing({ id: email }, { id: 'Ann@example.com' })), [altered, altered])
 })
 
 t.test('a start with an unchanged definition reads nothing again', async (t) => {

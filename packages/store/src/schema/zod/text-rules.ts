@@ -10,9 +10,11 @@ const rejects: TextCheck = () => ' is stored as a string'
 /**
  * Checks what a schema says about its strings apart from its rules: that `trim` or the like has run, and the form of a template
  * literal. Undefined if it says nothing.
+ *
+ * @param isKey - the input side of a pipe counts too. A write skips it, but a lookup by a parsed input would miss such a key
  */
-export function textCheckOf(schema: Schema): TextCheck | undefined {
-  const check = checkOf(schema, [])
+export function textCheckOf(schema: Schema, isKey = false): TextCheck | undefined {
+  const check = checkOf(schema, [], isKey)
   return check === accepts || check === rejects ? undefined : check
 }
 
@@ -24,11 +26,11 @@ export function ownNormalizersOf(schema: Schema): ((text: string) => string)[] {
   return [...ownNormalizersOf(def.in), ...ownNormalizersOf(def.out)]
 }
 
-function checkOf(schema: Schema, outer: readonly Schema[]): TextCheck {
+function checkOf(schema: Schema, outer: readonly Schema[], isKey: boolean): TextCheck {
   if (outer.includes(schema)) return rejects
-  const inner = (nested: Schema): TextCheck => checkOf(nested, [...outer, schema])
+  const inner = (nested: Schema): TextCheck => checkOf(nested, [...outer, schema], isKey)
   const def = defOf(schema)
-  const normalizers = ownNormalizersOf(schema)
+  const normalizers = isKey || def.type === 'string' ? ownNormalizersOf(schema) : []
   // Of `toLowerCase` and `toUpperCase`, only the later one shows in an output, so they count together.
   if (normalizers.length > 0)
     return (text) =>

@@ -2,6 +2,7 @@ import { hiddenIn, typeChecksumOf } from '../../schema/evolution/hidden-types.ts
 import { latestFields } from '../../schema/evolution/outline-changes.ts'
 import { isReadable } from '../../schema/evolution/shape-changes.ts'
 import { exactCheckOf, type ValueCheck } from '../../schema/packed/value-check.ts'
+import { textCheckOf } from '../../schema/zod/text-rules.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
 import { DataHandler } from '../parts/data-handler.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
@@ -18,6 +19,7 @@ export interface TypedField {
   /** Empty for a `value`. */
   readonly name: string
   readonly schema: Schema
+  readonly isKey: boolean
   readonly hidden: ReturnType<typeof hiddenIn>
   checksum?: string
 }
@@ -121,9 +123,9 @@ export function recordCheckOf(fields: readonly TypedField[]): RecordCheck {
 /** A check of some fields of one table, or of a `value`. */
 export function rowCheckOf(
   fields: readonly TypedField[],
-  checkOf: (schema: Schema) => ValueCheck = exactCheckOf,
+  checkOf?: (schema: Schema) => ValueCheck,
 ): RowCheck {
-  const checks = fields.map((field) => [field, checkOf(field.schema)] as const)
+  const checks = fields.map((field) => [field, checkOf?.(field.schema) ?? checkOfField(field)] as const)
   return (row) => {
     for (const [field, check] of checks) {
       const { handler, name } = field
@@ -133,6 +135,12 @@ export function rowCheckOf(
     }
     return undefined
   }
+}
+
+function checkOfField({ schema, isKey }: TypedField): ValueCheck {
+  const check = exactCheckOf(schema)
+  const checkKey = isKey ? textCheckOf(schema, true) : undefined
+  return (value) => check(value) ?? (typeof value === 'string' ? checkKey?.(value) : undefined)
 }
 
 /** The fields of a part, in its latest version. */
@@ -147,6 +155,7 @@ function fieldsOf(handler: PartHandler): TypedField[] {
     position,
     name,
     schema: schema as Schema,
+    isKey: handler.shape.kind === 'table' && position < handler.shape.key,
     hidden: hiddenIn(schema as Schema),
   }))
 }

@@ -173,8 +173,7 @@ export function* wrongRowsOf(
     const wrong = check(row)
     if (wrong === undefined) yield undefined
     else {
-      const isKey = handler.shape.kind === 'table' && wrong.field.position < handler.shape.key
-      const advice = isKey
+      const advice = wrong.field.isKey
         ? 'a lookup by the new form of the key misses such rows, so delete each by its stored key and set it again'
         : 'correct such rows, or append a migration whose fields describe both forms'
       return yield `${wrong.problem} (in row ${JSON.stringify(handler.keyOf(row))}). ${cause}; ${advice}`

@@ -6,16 +6,21 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Lie } from './judge.ts'
 import { type Failure, lieOf, type Outcome, outcomesOf, type Plan, type Release } from './trial.ts'
-import { type Type, typesIn } from './types.ts'
+import { normalizers, type Type, typesIn } from './types.ts'
 
 /** A way to break the property that docs/known-issues.md lists. */
 interface Exception {
   /** The trigger of its row there. */
   readonly row: string
-  readonly applies: (lie: Lie) => boolean
+  /** @param root - the fields, without a table's key */
+  readonly applies: (lie: Lie, root: Type) => boolean
 }
 
 const isUndeclared = (type: Type): boolean => type.kind === 'leaf' && type.name.startsWith('undeclared')
+
+const hasTextRule = (type: Type): boolean =>
+  typesIn(type).some((each) => each.kind === 'leaf' && ['template', ...normalizers].includes(each.name))
+const isBypassed = (type: Type): boolean => type.kind === 'leaf' && type.name === 'lowerThenPipe'
 
 /** A command's result and the writes of `changes`, upcasts and projections have rows there too. The plans have none of those. */
 export const exceptions: readonly Exception[] = [
@@ -26,6 +31,11 @@ export const exceptions: readonly Exception[] = [
   {
     row: 'The output of a transform changes, and no `.pipe(...)` declares it',
     applies: ({ type }) => typesIn(type).some(isUndeclared),
+  },
+  {
+    row: 'A field other than a key gains `trim` or the like where',
+    applies: ({ type, how }, root) =>
+      /text|union/.test(how) && hasTextRule(type) && typesIn(root).some(isBypassed),
   },
 ]
 
@@ -75,7 +85,7 @@ function verdictOn(
   if (earlier !== undefined && !isDeepStrictEqual(comparable(earlier.values), comparable(outcome.values)))
     return fault('the releases return different values')
   if (lie !== undefined && !hasWarned) {
-    const exception = exceptions.find(({ applies }) => applies(lie))
+    const exception = exceptions.find(({ applies }) => applies(lie, plan.deployments[step + 1]!.root))
     return exception ? fine(`known issue: ${exception.row}`) : fault(`silently returns ${lie.how}`)
   }
   if ((isRefused || hasWarned) && isDryRunOk && hasOwnDryRun)
