@@ -340,6 +340,20 @@ t.test('a write does not pass the input side of a pipe, so only a key warns of t
   t.match(await alarmsOf(() => writing({ id: email }, { id: 'Ann@example.com' })), [altered, altered])
 })
 
+t.test("an event's changes run no normalizer, so only a key warns of their text", async (t) => {
+  const changing = (id: string) => () => {
+    const r = table(1, { id: text.trim(), name: text.trim() }, { key: 'id' })
+    const last = value(2, text.trim(), '')
+    const e = event(3, { v: text }).changes({ r, last }, (tx, { v }) => {
+      tx.r.set({ id, name: v })
+      tx.last.set(v)
+    })
+    return { r, last, e, put: command({ e }, e.fields, (tx, input) => tx.e(input)) }
+  }
+  t.same(await alarmsOf(changing('a'), 'Ann '), [])
+  t.match(await alarmsOf(changing('a '), 'Ann'), [altered, altered])
+})
+
 t.test('a start with an unchanged definition reads nothing again', async (t) => {
   const place = inMemory()
   const sales = Array.from({ length: 50 }, () => ({ ...sale, ap: 3 }))

@@ -56,12 +56,19 @@ export function contradictionCheckOf(schema: Schema, changes: readonly TypeChang
   ).ofType(0)
 }
 
-/** Checks the whole output type: also enum values, the length of tuples, and what {@link textCheckOf} checks. Unknown keys are allowed, as in TypeScript. */
-export function exactCheckOf(schema: Schema): ValueCheck {
+/**
+ * Checks the whole output type: also enum values, the length of tuples, and what {@link textCheckOf} checks. Unknown keys are allowed,
+ * as in TypeScript.
+ *
+ * @param takesAnyText - some writes are not parsed
+ */
+export function exactCheckOf(schema: Schema, takesAnyText = false): ValueCheck {
   // The application's overwrite may return any string in the place of a nested one.
   let isOverwritten = overwritesNested(schema)
   eachNested(schema, (nested) => void (isOverwritten ||= overwritesNested(nested)))
-  return new CheckBuilder(schema, 'exact', [], isOverwritten ? undefined : new Map()).ofType(0)
+  return new CheckBuilder(schema, 'exact', [], takesAnyText || isOverwritten ? undefined : new Map()).ofType(
+    0,
+  )
 }
 
 function overwritesNested(schema: Schema): boolean {

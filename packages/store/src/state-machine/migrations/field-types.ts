@@ -20,6 +20,8 @@ export interface TypedField {
   readonly name: string
   readonly schema: Schema
   readonly isKey: boolean
+  /** An event's `changes` may write it, and those are not parsed. */
+  readonly isDerived: boolean
   readonly hidden: ReturnType<typeof hiddenIn>
   checksum?: string
 }
@@ -84,7 +86,11 @@ export class FieldTypes {
   }
 
   get #parts(): ReadonlyMap<PartHandler, readonly TypedField[]> {
-    return (this.#all ??= new Map(this.#handlers.map((handler) => [handler, fieldsOf(handler)])))
+    if (this.#all !== undefined) return this.#all
+    const derived = new Set(
+      this.#handlers.flatMap(({ shape }) => (shape.kind === 'event' ? (shape.uses ?? []) : [])),
+    )
+    return (this.#all = new Map(this.#handlers.map((handler) => [handler, fieldsOf(handler, derived)])))
   }
 
   get #fields(): readonly TypedField[] {
@@ -137,14 +143,14 @@ export function rowCheckOf(
   }
 }
 
-function checkOfField({ schema, isKey }: TypedField): ValueCheck {
-  const check = exactCheckOf(schema)
+function checkOfField({ schema, isKey, isDerived }: TypedField): ValueCheck {
+  const check = exactCheckOf(schema, isDerived)
   const checkKey = isKey ? textCheckOf(schema, true) : undefined
   return (value) => check(value) ?? (typeof value === 'string' ? checkKey?.(value) : undefined)
 }
 
-/** The fields of a part, in its latest version. */
-function fieldsOf(handler: PartHandler): TypedField[] {
+/** The fields of a part, in its latest version. @param derived - the record ids that events use in their `changes` */
+function fieldsOf(handler: PartHandler, derived: ReadonlySet<string>): TypedField[] {
   const { part, ids } = handler.slot
   const hasFields = handler instanceof TableHandler || handler instanceof DataHandler
   const fields =
@@ -156,6 +162,7 @@ function fieldsOf(handler: PartHandler): TypedField[] {
     name,
     schema: schema as Schema,
     isKey: handler.shape.kind === 'table' && position < handler.shape.key,
+    isDerived: derived.has(ids.join('.')),
     hidden: hiddenIn(schema as Schema),
   }))
 }
