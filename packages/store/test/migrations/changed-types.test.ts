@@ -4,6 +4,7 @@ import { sleep, systemClock } from '@quorate/base'
 import t from 'tap'
 import { z } from 'zod'
 import {
+  asInput,
   command,
   dryRunUpgrade,
   event,
@@ -352,6 +353,26 @@ t.test("an event's changes run no normalizer, so only a key warns of their text"
   }
   t.same(await alarmsOf(changing('a'), 'Ann '), [])
   t.match(await alarmsOf(changing('a '), 'Ann'), [altered, altered])
+})
+
+t.test('a computed default passes no normalizer, and causes no warning', async (t) => {
+  let calls = 0
+  const next = () => `a-${++calls}`
+  const upper = text.toUpperCase()
+  const computed = [
+    [upper.default(next), undefined],
+    [z.object({ code: upper }).default(() => ({ code: next() })), undefined],
+    [z.looseObject({ code: upper.default(next) }), {}],
+    [upper.catch(next), asInput(0)],
+  ] as const
+  for (const [v, given] of computed)
+    t.same(await alarmsOf(() => writing({ id: text, v }, { id: 'a', v: given })), [])
+
+  const place = inMemory()
+  const withName = (name: z.ZodType) =>
+    holding('table', z.object({ id: text.default(next), name: name.default('') }))
+  await deploy(withName(text), place, { name: 'Ann ' })
+  t.match(await warningsOf(withName(text.trim()), place), [altered], 'a constant default hides nothing')
 })
 
 t.test('a start with an unchanged definition reads nothing again', async (t) => {

@@ -96,6 +96,13 @@ export function isPacked(schema: Schema): boolean {
   return packedSchemas.has(schema)
 }
 
+const constantDefaults = new WeakSet<Schema>()
+
+/** Whether compiling a schema has shown that its default is constant. The defaults inside a packed value are not sampled. */
+export function hasConstantDefault(schema: Schema): boolean {
+  return constantDefaults.has(schema)
+}
+
 function compile(schema: Schema): Codec {
   const def = defOf(schema)
   const nested: Codec[] = []
@@ -109,6 +116,7 @@ function compile(schema: Schema): Codec {
     return convertingCodec(packedCodec(def.type), schema)
   }
   const isComputed = def.type === 'default' && !hasOwnDefault(positional, nested)
+  if (def.type === 'default' && !isComputed) constantDefaults.add(schema)
   if (isComputed || convertsItself(schema) || nested.some((codec) => codec.converts && !codec.keepsLayout))
     return convertingCodec(positional, schema)
   if (hasConversions(schema)) return convertingCodec(positional, schema, true)

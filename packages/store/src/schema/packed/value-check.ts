@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isInstance } from '@quorate/base/internal'
 import { z } from 'zod'
+import { hasConstantDefault } from '../codecs/schema.ts'
 import { lastOverwriteOf } from '../zod/conversions.ts'
 import { textCheckOf } from '../zod/text-rules.ts'
 import { defOf, eachNested, type Schema } from '../zod/walk.ts'
@@ -63,16 +64,22 @@ export function contradictionCheckOf(schema: Schema, changes: readonly TypeChang
  * @param takesAnyText - some writes are not parsed
  */
 export function exactCheckOf(schema: Schema, takesAnyText = false): ValueCheck {
-  // The application's overwrite may return any string in the place of a nested one.
-  let isOverwritten = overwritesNested(schema)
-  eachNested(schema, (nested) => void (isOverwritten ||= overwritesNested(nested)))
-  return new CheckBuilder(schema, 'exact', [], takesAnyText || isOverwritten ? undefined : new Map()).ofType(
-    0,
-  )
+  const skipsText = takesAnyText || isOrHas(schema, bypassesTextRules)
+  return new CheckBuilder(schema, 'exact', [], skipsText ? undefined : new Map()).ofType(0)
 }
 
-function overwritesNested(schema: Schema): boolean {
-  return defOf(schema).type !== 'string' && lastOverwriteOf(schema) >= 0
+/** Whether the application's overwrite, computed default or `catch` may put any string in the place of a nested one. */
+function bypassesTextRules(schema: Schema): boolean {
+  const { type } = defOf(schema)
+  if (type === 'catch' || (type === 'default' && !hasConstantDefault(schema)))
+    return isOrHas(schema, (nested) => textCheckOf(nested) !== undefined)
+  return type !== 'string' && lastOverwriteOf(schema) >= 0
+}
+
+function isOrHas(schema: Schema, matches: (schema: Schema) => boolean): boolean {
+  let found = matches(schema)
+  eachNested(schema, (nested) => void (found ||= matches(nested)))
+  return found
 }
 
 type Entries = Readonly<Record<string, unknown>>
