@@ -375,6 +375,12 @@ t.test('a computed default passes no normalizer, and causes no warning', async (
   t.match(await warningsOf(withName(text.trim()), place), [altered], 'a constant default hides nothing')
 })
 
+t.test('a write does not pass the normalizers after an overwrite, so only a key warns of that', async (t) => {
+  const name = text.overwrite((each) => each.replaceAll('_', ' ')).trim()
+  t.same(await alarmsOf(() => writing({ id: text, name }, { id: 'a', name: 'Ann ' })), [])
+  t.match(await alarmsOf(() => writing({ id: name }, { id: 'Ann ' })), [altered, altered])
+})
+
 t.test('a start with an unchanged definition reads nothing again', async (t) => {
   const place = inMemory()
   const sales = Array.from({ length: 50 }, () => ({ ...sale, ap: 3 }))

@@ -1,4 +1,4 @@
-import { hasConversions, normalizersOf } from './conversions.ts'
+import { hasConversions, lastOverwriteOf, normalizersOf } from './conversions.ts'
 import { defOf, resolved, type Schema } from './walk.ts'
 
 /** Says why a string is no output of a schema, in words that continue the value's name. */
@@ -11,7 +11,7 @@ const rejects: TextCheck = () => ' is stored as a string'
  * Checks what a schema says about its strings apart from its rules: that `trim` or the like has run, and the form of a template
  * literal. Undefined if it says nothing.
  *
- * @param isKey - the input side of a pipe counts too. A write skips it, but a lookup by a parsed input would miss such a key
+ * @param isKey - the input side of a pipe, and what follows an overwrite, count too. A write skips them, but a lookup by a parsed input would miss such a key
  */
 export function textCheckOf(schema: Schema, isKey = false): TextCheck | undefined {
   const check = checkOf(schema, [], isKey)
@@ -26,11 +26,16 @@ export function ownNormalizersOf(schema: Schema): ((text: string) => string)[] {
   return [...ownNormalizersOf(def.in), ...ownNormalizersOf(def.out)]
 }
 
+/** The normalizers whose effect shows in every string that a schema has written. */
+function certainNormalizersOf(schema: Schema): ((text: string) => string)[] {
+  return defOf(schema).type === 'string' && lastOverwriteOf(schema) < 0 ? normalizersOf(schema) : []
+}
+
 function checkOf(schema: Schema, outer: readonly Schema[], isKey: boolean): TextCheck {
   if (outer.includes(schema)) return rejects
   const inner = (nested: Schema): TextCheck => checkOf(nested, [...outer, schema], isKey)
   const def = defOf(schema)
-  const normalizers = isKey || def.type === 'string' ? ownNormalizersOf(schema) : []
+  const normalizers = isKey ? ownNormalizersOf(schema) : certainNormalizersOf(schema)
   // Of `toLowerCase` and `toUpperCase`, only the later one shows in an output, so they count together.
   if (normalizers.length > 0)
     return (text) =>
