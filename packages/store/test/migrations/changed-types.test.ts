@@ -381,6 +381,16 @@ t.test('a write does not pass the normalizers after an overwrite, so only a key 
   t.match(await alarmsOf(() => writing({ id: name }, { id: 'Ann ' })), [altered, altered])
 })
 
+t.test('the capitals and spaces that NFKC produces cause no warning', async (t) => {
+  const name = text.trim().toLowerCase().normalize('NFKC')
+  for (const given of ['Acme\u2122', '\u00b4s'])
+    t.same(await alarmsOf(() => writing({ id: text, name }, { id: 'a', name: given })), [])
+
+  const place = inMemory()
+  await deploy(holding('table', text), place, 'Ann')
+  t.match(await warningsOf(holding('table', text.normalize('NFKC').toLowerCase()), place), [altered])
+})
+
 t.test('a start with an unchanged definition reads nothing again', async (t) => {
   const place = inMemory()
   const sales = Array.from({ length: 50 }, () => ({ ...sale, ap: 3 }))

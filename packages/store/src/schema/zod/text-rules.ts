@@ -28,7 +28,11 @@ export function ownNormalizersOf(schema: Schema): ((text: string) => string)[] {
 
 /** The normalizers whose effect shows in every string that a schema has written. */
 function certainNormalizersOf(schema: Schema): ((text: string) => string)[] {
-  return defOf(schema).type === 'string' && lastOverwriteOf(schema) < 0 ? normalizersOf(schema) : []
+  if (defOf(schema).type !== 'string' || lastOverwriteOf(schema) >= 0) return []
+  const normalizers = normalizersOf(schema)
+  // NFKC and NFKD produce capitals and spaces, and so undo the earlier ones.
+  const last = normalizers.findLastIndex((normalize) => normalize('\u2122') === 'TM')
+  return normalizers.slice(Math.max(last, 0))
 }
 
 function checkOf(schema: Schema, outer: readonly Schema[], isKey: boolean): TextCheck {
