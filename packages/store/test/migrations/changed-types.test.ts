@@ -12,6 +12,7 @@ import {
   incompatibilities,
   migration,
   outline,
+  renamedFrom,
   table,
   upcast,
   value,
@@ -389,6 +390,11 @@ t.test('the capitals and spaces that NFKC produces cause no warning', async (t) 
   const place = inMemory()
   await deploy(holding('table', text), place, 'Ann')
   t.match(await warningsOf(holding('table', text.normalize('NFKC').toLowerCase()), place), [altered])
+})
+
+t.test('a loose object may keep a former name as an unknown key', async (t) => {
+  const v = z.looseObject({ name: renamedFrom('title', text.trim()) })
+  t.same(await alarmsOf(() => writing({ id: text, v }, { id: 'a', v: { name: 'a', title: 'a' } })), [])
 })
 
 t.test('a start with an unchanged definition reads nothing again', async (t) => {

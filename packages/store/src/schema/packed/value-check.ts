@@ -87,7 +87,7 @@ type Entries = Readonly<Record<string, unknown>>
 class CheckBuilder {
   readonly #table: TypeTable
   readonly #isStrict: boolean
-  readonly #closesTuples: boolean
+  readonly #isExact: boolean
   readonly #built = new Map<TypeRef, ValueCheck>()
   readonly #allowsAnyLiteral: boolean
   readonly #suspects: readonly Suspect[]
@@ -101,7 +101,7 @@ class CheckBuilder {
     texts?: Map<TypeRef, readonly Schema[]>,
   ) {
     this.#texts = texts
-    this.#closesTuples = mode === 'exact'
+    this.#isExact = mode === 'exact'
     this.#table = typeTableOf(schema, { fallbacks: this.#fallbacks, texts: this.#texts })
     this.#isStrict = mode === 'strict'
     this.#allowsAnyLiteral = mode === 'warning'
@@ -198,7 +198,7 @@ class CheckBuilder {
       .map((field) => this.#ofField(field, names))
     const isClosed =
       this.#isStrict ||
-      (this.#closesTuples && container.kind === 'array') ||
+      (this.#isExact && container.kind === 'array') ||
       this.#suspectsIn(container, 'closed').length > 0
     if (container.rest !== undefined || isClosed) checks.push(this.#ofRest(container, names))
     const keys = this.#texts && container.keys?.()
@@ -231,7 +231,7 @@ class CheckBuilder {
   #ofField(field: NamedField, names: ReadonlySet<string>): ValueCheck {
     const { name, type, formerNames = [] } = field
     const check = this.ofType(type)
-    const former = formerNames.filter((each) => this.#isStrict || !names.has(each))
+    const former = this.#isExact ? [] : formerNames.filter((each) => this.#isStrict || !names.has(each))
     return (value) => {
       for (const each of former)
         if (Object.hasOwn(value as Entries, each)) return `.${name} is stored under its former name ${each}`
