@@ -145,6 +145,13 @@ const hidden: Record<string, Case> = {
     { ' a': '' },
     /v\.key is/,
   ],
+  'trim beside a nested union': [
+    text.or(z.int().or(z.literal('b'))),
+    text.trim().or(z.int().or(z.literal('b'))),
+    'b',
+    'a ',
+    altered,
+  ],
   'trim in a union': [text.or(z.int()), text.trim().or(z.int()), 1, 'a ', altered],
 }
 const parts: Record<string, (v: z.ZodType, initial: unknown) => Any> = {

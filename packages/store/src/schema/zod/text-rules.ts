@@ -58,7 +58,8 @@ function checkOf(schema: Schema, outer: readonly Schema[], isKey: boolean): Text
       if (checks.includes(accepts)) return accepts
       return (text) => {
         const problems = checks.map((check) => check(text))
-        return problems.includes(undefined) ? undefined : problems.find((each) => each !== rejects(text))
+        if (problems.includes(undefined)) return undefined
+        return problems.find((each) => each !== rejects(text)) ?? rejects(text)
       }
     }
     case 'pipe':
