@@ -404,6 +404,14 @@ t.test('a loose object may keep a former name as an unknown key', async (t) => {
   t.same(await alarmsOf(() => writing({ id: text, v }, { id: 'a', v: { name: 'a', title: 'a' } })), [])
 })
 
+t.test("an enum's packed default does not hide the text beside it", async (t) => {
+  const withName = (name: z.ZodType) =>
+    holding('table', z.looseObject({ name, role: z.enum(['a']).default('a') }))
+  const place = inMemory()
+  await deploy(withName(text), place, { name: 'Ann ' })
+  t.match(await warningsOf(withName(text.trim()), place), [altered])
+})
+
 t.test('a start with an unchanged definition reads nothing again', async (t) => {
   const place = inMemory()
   const sales = Array.from({ length: 50 }, () => ({ ...sale, ap: 3 }))

@@ -4,7 +4,7 @@
  */
 import { crc32 } from 'node:zlib'
 import { isJson, isPacked } from '../codecs/schema.ts'
-import { ownNormalizersOf } from '../zod/text-rules.ts'
+import { ownNormalizersOf, restrictsText } from '../zod/text-rules.ts'
 import { childrenOf, classOf, defOf, type Schema } from '../zod/walk.ts'
 
 /** What a compiled schema says beyond its layout: the required `keys` of a record that is not packed, `other` things, or nothing. */
@@ -51,10 +51,6 @@ export function typeChecksumOf(root: Schema): string {
 function requiresKeys(schema: Schema): boolean {
   const def = defOf(schema)
   return def.type === 'record' && def.partial !== true && def.keyType._zod.values !== undefined
-}
-
-function restrictsText(schema: Schema): boolean {
-  return defOf(schema).type === 'template_literal' || ownNormalizersOf(schema).length > 0
 }
 
 function narrowsLayout(schema: Schema): boolean {

@@ -3,7 +3,7 @@ import { isInstance } from '@quorate/base/internal'
 import { z } from 'zod'
 import { hasConstantDefault } from '../codecs/schema.ts'
 import { lastOverwriteOf } from '../zod/conversions.ts'
-import { textCheckOf } from '../zod/text-rules.ts'
+import { restrictsText, textCheckOf } from '../zod/text-rules.ts'
 import { defOf, eachNested, type Schema } from '../zod/walk.ts'
 import { isEnum, signatureOf, type Suspect, type TypeChange } from './type-changes.ts'
 import {
@@ -72,7 +72,7 @@ export function exactCheckOf(schema: Schema, takesAnyText = false): ValueCheck {
 function bypassesTextRules(schema: Schema): boolean {
   const { type } = defOf(schema)
   if (type === 'catch' || (type === 'default' && !hasConstantDefault(schema)))
-    return isOrHas(schema, (nested) => textCheckOf(nested) !== undefined)
+    return isOrHas(schema, restrictsText)
   return type !== 'string' && lastOverwriteOf(schema) >= 0
 }
 

@@ -18,6 +18,11 @@ export function textCheckOf(schema: Schema, isKey = false): TextCheck | undefine
   return check === accepts || check === rejects ? undefined : check
 }
 
+/** Whether a schema itself is a template literal, or has `trim` or the like. */
+export function restrictsText(schema: Schema): boolean {
+  return defOf(schema).type === 'template_literal' || ownNormalizersOf(schema).length > 0
+}
+
 /** The normalizers that a schema applies itself, or on the input side of a pipe that passes their result on. */
 export function ownNormalizersOf(schema: Schema): ((text: string) => string)[] {
   const def = defOf(schema)
