@@ -20,7 +20,16 @@ const isUndeclared = (type: Type): boolean => type.kind === 'leaf' && type.name.
 
 const hasTextRule = (type: Type): boolean =>
   typesIn(type).some((each) => each.kind === 'leaf' && ['template', ...normalizers].includes(each.name))
-const isBypassed = (type: Type): boolean => type.kind === 'leaf' && type.name === 'lowerThenPipe'
+const mayBePacked = (type: Type): boolean =>
+  type.kind === 'object'
+    ? type.form === 'loose' || type.form === 'recursive' || type.rest !== undefined
+    : ['set', 'map', 'looseRecord', 'intersection', 'union'].includes(type.kind)
+
+function isBypassed(type: Type): boolean {
+  if (type.kind === 'leaf') return type.name === 'lowerThenPipe'
+  if (type.kind === 'computed' || type.kind === 'catch') return hasTextRule(type)
+  return mayBePacked(type) && typesIn(type).some((each) => each.kind === 'default' && hasTextRule(each))
+}
 
 /** A command's result and the writes of `changes`, upcasts and projections have rows there too. The plans have none of those. */
 export const exceptions: readonly Exception[] = [
