@@ -365,20 +365,20 @@ t.test("an event's changes run no normalizer, so only a key warns of their text"
 
 t.test('a computed default passes no normalizer, and causes no warning', async (t) => {
   let calls = 0
-  const next = () => `a-${++calls}`
+  const newCode = () => `a-${++calls}`
   const upper = text.toUpperCase()
   const computed = [
-    [upper.default(next), undefined],
-    [z.object({ code: upper }).default(() => ({ code: next() })), undefined],
-    [z.looseObject({ code: upper.default(next) }), {}],
-    [upper.catch(next), asInput(0)],
+    [upper.default(newCode), undefined],
+    [z.object({ code: upper }).default(() => ({ code: newCode() })), undefined],
+    [z.looseObject({ code: upper.default(newCode) }), {}],
+    [upper.catch(newCode), asInput(0)],
   ] as const
   for (const [v, given] of computed)
     t.same(await alarmsOf(() => writing({ id: text, v }, { id: 'a', v: given })), [])
 
   const place = inMemory()
   const withName = (name: z.ZodType) =>
-    holding('table', z.object({ id: text.default(next), name: name.default('') }))
+    holding('table', z.object({ id: text.default(newCode), name: name.default('') }))
   await deploy(withName(text), place, { name: 'Ann ' })
   t.match(await warningsOf(withName(text.trim()), place), [altered], 'a constant default hides nothing')
 })
