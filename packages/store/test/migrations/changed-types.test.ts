@@ -412,6 +412,17 @@ t.test("an enum's packed default does not hide the text beside it", async (t) =>
   t.match(await warningsOf(withName(text.trim()), place), [altered])
 })
 
+t.test('text that a check has changed after toLowerCase causes no warning', async (t) => {
+  const name = text.toLowerCase().check((payload) => {
+    payload.value = payload.value.replace(/^./, (first) => first.toUpperCase())
+  })
+  t.same(await alarmsOf(() => writing({ id: name, name }, { id: 'ANN', name: 'ANN' })), [])
+
+  const place = inMemory()
+  await deploy(writing({ id: text, name: text }, { id: 'a', name: 'ANN' }), place, undefined)
+  t.match(await warningsOf(writing({ id: text, name }, {}), place), [altered], 'earlier text still warns')
+})
+
 t.test('a start with an unchanged definition reads nothing again', async (t) => {
   const place = inMemory()
   const sales = Array.from({ length: 50 }, () => ({ ...sale, ap: 3 }))

@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { hasConversions, lastOverwriteOf, normalizersOf } from './conversions.ts'
 import { defOf, resolved, type Schema } from './walk.ts'
 
@@ -40,6 +41,19 @@ function certainNormalizersOf(schema: Schema): ((text: string) => string)[] {
   return normalizers.slice(Math.max(last, 0))
 }
 
+/** Whether an application's `check`, which may assign to the value, restores `text` after the normalizers have changed it. */
+function survivesChecks(schema: Schema, text: string): boolean {
+  // A refinement has `fn`, and gets only the value.
+  const mayAssign = ({ _zod: { def } }: z.core.$ZodCheck): boolean => def.check === 'custom' && !('fn' in def)
+  if (!defOf(schema).checks?.some(mayAssign) || lastOverwriteOf(schema) >= 0) return false
+  try {
+    return z.safeParse(schema, text).data === text
+  } catch {
+    // A check that throws has not written the text, so the caller reports it.
+    return false
+  }
+}
+
 function checkOf(schema: Schema, outer: readonly Schema[], isKey: boolean): TextCheck {
   if (outer.includes(schema)) return rejects
   const inner = (nested: Schema): TextCheck => checkOf(nested, [...outer, schema], isKey)
@@ -48,7 +62,8 @@ function checkOf(schema: Schema, outer: readonly Schema[], isKey: boolean): Text
   // Of `toLowerCase` and `toUpperCase`, only the later one shows in an output, so they count together.
   if (normalizers.length > 0)
     return (text) =>
-      normalizers.reduce((result, normalize) => normalize(result), text) === text
+      normalizers.reduce((result, normalize) => normalize(result), text) === text ||
+      survivesChecks(schema, text)
         ? undefined
         : ' is stored as text that its schema would now trim or normalize, or whose case it would change'
   switch (def.type) {
