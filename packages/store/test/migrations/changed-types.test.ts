@@ -280,6 +280,21 @@ t.test('a new field warns if its computed default is on an optional type', async
   }
 })
 
+t.test('a union or a literal that may be undefined warns once it is required', async (t) => {
+  const shapes = z.union([z.object({ side: z.int() }), z.object({ radius: z.int() }).optional()])
+  const level = z.literal([1, undefined])
+  for (const [part, before, after] of [
+    ['table', shapes, shapes.default({ side: 1 })],
+    ['event', shapes, shapes.default({ side: 1 })],
+    ['event', shapes, shapes.nonoptional()],
+    ['event', level, level.nonoptional()],
+  ] as const) {
+    const place = inMemory()
+    await deploy(holding(part, before), place, undefined)
+    t.match(await warningsOf(holding(part, after), place), [/r\.v is missing/], part)
+  }
+})
+
 t.test('a key that gains toLowerCase warns until its rows are set again', async (t) => {
   const usersBy = (email: z.ZodType<string>) => {
     const users = table(1, { email }, { key: 'email' })

@@ -60,12 +60,11 @@ function narrowsLayout(schema: Schema): boolean {
   return excludesUndefined && mayBeUndefined(def.innerType)
 }
 
-/** It ends, because a recursive schema is packed. */
-function mayBeUndefined(schema: Schema): boolean {
-  if (['optional', 'any', 'unknown'].includes(defOf(schema).type)) return true
-  const isUnion = defOf(schema).type === 'union'
-  return (
-    !isPacked(schema) &&
-    childrenOf(schema).some(([step, child]) => (isUnion || step === undefined) && mayBeUndefined(child))
+function mayBeUndefined(schema: Schema, outer: readonly Schema[] = []): boolean {
+  const { type } = defOf(schema)
+  if (['optional', 'any', 'unknown', 'void'].includes(type) || schema._zod.values?.has(undefined)) return true
+  if (outer.includes(schema)) return false
+  return childrenOf(schema).some(
+    ([step, child]) => (type === 'union' || step === undefined) && mayBeUndefined(child, [...outer, schema]),
   )
 }
