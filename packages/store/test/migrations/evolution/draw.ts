@@ -168,9 +168,15 @@ export function isSound(root: Type): boolean {
   return typesIn(root)
     .toReversed()
     .every((type) => {
-      // zod cannot freeze bytes.
-      if (type.kind === 'readonly')
-        return !typesIn(type).some((each) => each.kind === 'leaf' && ['bytes', 'buffer'].includes(each.name))
+      // zod cannot freeze bytes, and tries to in each option of a union.
+      const isFrozen =
+        type.kind === 'readonly' ||
+        (type.kind === 'union' && typesIn(type).some(({ kind }) => kind === 'readonly'))
+      if (
+        isFrozen &&
+        typesIn(type).some((each) => each.kind === 'leaf' && ['bytes', 'buffer'].includes(each.name))
+      )
+        return false
       if ('input' in type) {
         const { success, data } = schemaOf(type.of).safeParse(type.input)
         return success && data !== undefined && type.input !== undefined && lieIn(type.of, data) === undefined
