@@ -438,6 +438,20 @@ t.test('text that a check has changed after toLowerCase causes no warning', asyn
   t.match(await warningsOf(writing({ id: text, name }, {}), place), [altered], 'earlier text still warns')
 })
 
+t.test('text that a change of case has taken out of its normal form causes no warning', async (t) => {
+  for (const [name, given] of [
+    [text.normalize().toUpperCase(), '\u039c\u03b1\u0390\u03bf\u03c5'],
+    [text.normalize('NFKC').toLowerCase(), 'J\u030can'],
+  ] as const) {
+    t.same(await alarmsOf(() => writing({ id: text, name }, { id: 'a', name: given })), [])
+    t.same(await alarmsOf(() => writing({ id: name }, { id: given })), [])
+  }
+
+  const place = inMemory()
+  await deploy(holding('table', text), place, 'e\u0301')
+  t.match(await warningsOf(holding('table', text.normalize().toLowerCase()), place), [altered])
+})
+
 t.test('a start with an unchanged definition reads nothing again', async (t) => {
   const place = inMemory()
   const sales = Array.from({ length: 50 }, () => ({ ...sale, ap: 3 }))

@@ -60,9 +60,12 @@ function checkOf(schema: Schema, outer: readonly Schema[], isKey: boolean): Text
   const def = defOf(schema)
   const normalizers = isKey ? ownNormalizersOf(schema) : certainNormalizersOf(schema)
   // Of `toLowerCase` and `toUpperCase`, only the later one shows in an output, so they count together.
+  const outputOf = (input: string): string => normalizers.reduce((text, normalize) => normalize(text), input)
+  // A change of case can undo `normalize`, so some text is the output only of its other case.
   if (normalizers.length > 0)
     return (text) =>
-      normalizers.reduce((result, normalize) => normalize(result), text) === text ||
+      outputOf(text) === text ||
+      [text.toLowerCase(), text.toUpperCase()].map(outputOf).includes(text) ||
       survivesChecks(schema, text)
         ? undefined
         : ' is stored as text that its schema would now trim or normalize, or whose case it would change'
