@@ -452,6 +452,18 @@ t.test('text that a change of case has taken out of its normal form causes no wa
   t.match(await warningsOf(holding('table', text.normalize().toLowerCase()), place), [altered])
 })
 
+t.test('the escapes of a normalized URL cause no warning', async (t) => {
+  const name = text.toLowerCase().check(z.url({ normalize: true }))
+  const given = 'https://example.com/a|b/\u00e4'
+  t.same(await alarmsOf(() => writing({ id: text, name }, { id: 'a', name: given })), [])
+
+  const place = inMemory()
+  await deploy(holding('table', text), place, 'https://example.com/A')
+  t.match(await warningsOf(holding('table', text.check(z.url({ normalize: true })).toLowerCase()), place), [
+    altered,
+  ])
+})
+
 t.test('a start with an unchanged definition reads nothing again', async (t) => {
   const place = inMemory()
   const sales = Array.from({ length: 50 }, () => ({ ...sale, ap: 3 }))

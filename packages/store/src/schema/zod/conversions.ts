@@ -36,7 +36,9 @@ export function lastOverwriteOf(schema: Schema): number {
 /** The functions of `trim` and the like that a string has passed last. */
 export function normalizersOf(schema: Schema): ((text: string) => string)[] {
   const checks = defOf(schema).checks?.slice(lastOverwriteOf(schema) + 1) ?? []
-  return checks.flatMap(({ _zod }) => (_zod.def as { tx?: (text: string) => string }).tx ?? [])
+  const defs = checks.map(({ _zod }) => _zod.def as { tx?: (text: string) => string; normalize?: boolean })
+  // The check of a URL with `normalize` rewrites the text, as with escapes in capitals.
+  return defs.slice(defs.findLastIndex((def) => def.normalize) + 1).flatMap(({ tx }) => tx ?? [])
 }
 
 function overwrites(schema: Schema): boolean {
