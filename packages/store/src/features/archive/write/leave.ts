@@ -33,12 +33,15 @@ export async function describeFork(ports: WriterPorts, writer: ChunkWriter): Pro
       if (steps.length === 0) steps.push({ id: decoded.previous, offset: fromOffset, timeMs: 0 })
       steps.push({ id: decoded.id, offset, timeMs: decoded.now })
     }
-  const log = [...steps, ...unsent.slice(Number(steps.at(-1)?.id === unsent[0]!.id))]
+  const isComplete = steps.at(-1)?.id === unsent[0]!.id
+  const log = [...steps, ...unsent.slice(Number(isComplete))]
   const names = chunks.map(({ name }) => name)
   const shared = await lastShared(objects, { id: lineage, hidden: new Set(names) }, log)
   const sharedOffset = log[shared.index]?.offset
   const nextOwnMs = log[shared.index + 1]?.timeMs ?? clock.wallTime()
-  const start: ForkStart = (await earlierStart(ports, writer, sharedOffset)) ?? {
+  // After a snapshot or a full backlog, this node lacks the batches that follow its last chunk. They may be shared too.
+  const found = !isComplete && shared.index === steps.length - 1 ? undefined : sharedOffset
+  const start: ForkStart = (await earlierStart(ports, writer, found)) ?? {
     after: sharedOffset ?? 0,
     sinceMs: Math.min(nextOwnMs, shared.nextMs),
     ownSinceMs: sharedOffset === undefined ? 0 : nextOwnMs,
@@ -56,9 +59,9 @@ export async function describeFork(ports: WriterPorts, writer: ChunkWriter): Pro
 }
 
 /**
- * Finds a fork that precedes the batches which this node still has, by its spans.
+ * Finds a fork among the batches that this node no longer has, by its spans.
  *
- * @param found - the last offset that those batches share with a chunk, which may be a chunk of this log alone
+ * @param found - an offset after which no batch is shared. A chunk has it, which may be a chunk of this log alone
  * @returns undefined if the spans know no better
  */
 async function earlierStart(

@@ -1,0 +1,52 @@
+// Virtual time.
+// Found by `pnpm sim --shared-log`: a node that lacked the batches after its last chunk recorded the fork at that chunk.
+import { cpSync } from 'node:fs'
+import { until } from '@quorate/testkit'
+import t from 'tap'
+import { openStore } from '../../src/index.ts'
+import type { Any } from '../../src/schema/definition/any.ts'
+import { lineageOf, write } from '../support/archive-copies.ts'
+import { archived, archiving, contentsOf, MemoryBucket } from '../support/archiving.ts'
+import { people } from '../support/people.ts'
+
+t.test(
+  'a fork is recorded at the last shared point, also among the batches that a node has dropped',
+  async (t) => {
+    const { open, root, bucket, options, restored, skip } = archiving(t, { maxBacklogBytes: 1_000 }, {})
+    await using original = await open()
+    const archive = (user: string) => write(original, user).then(() => archived(original))
+    await archive('first')
+    await archive('second')
+    const lineage = await lineageOf(original)
+    const [head] = bucket.names('heads/') as [string]
+    const earlierHead = bucket.objects.get(head)!
+    await archive('last chunk')
+    // With the earlier head, the copy's first chunk overlaps the original's last one, as a new leader's may.
+    bucket.isAway = true
+    bucket.objects.set(head, earlierHead)
+    await write(original, 'shared')
+    const [offset, shared] = [original.offset, await contentsOf(original)]
+    cpSync(`${root}/store`, `${root}/copy`, { recursive: true })
+    const view = Object.assign(new MemoryBucket(), { objects: bucket.objects })
+    await using copy: Any = await openStore(people, {
+      ...options,
+      archive: { bucket: view },
+      path: `${root}/copy`,
+    } as Any)
+    for (let row = 0; row < 10; row++) await write(original, `original ${row}`)
+    for (let row = 0; row < 20; row++) await write(copy, `copy ${row}`)
+    await archived(copy)
+
+    bucket.isAway = false
+    await until(async () => (skip(1_000), ![lineage, undefined].includes(await lineageOf(original))))
+    await archived(original)
+
+    for (const id of [lineage, await lineageOf(original)]) {
+      t.strictSame(await restored({ lineage: id, until: offset }), shared)
+      await t.rejects(restored({ lineage: id, until: offset + 1 }), {
+        code: 'STORE_ARCHIVE_LINEAGES',
+        details: { offset },
+      })
+    }
+  },
+)
