@@ -141,14 +141,17 @@ export function replaceDisk({ cluster, random, electionTimeoutMs }: FaultContext
 
 /**
  * A disk is lost permanently, and its node restarts with its bootstrap configuration. That is safe once every log names the old
- * disk; a log that names only the id would accept the new disk as that voter.
+ * disk; a log that names only the id would accept the new disk as that voter. The empty first voters must also stay a minority of
+ * the first voters, however the quorum has grown since, because a majority would bootstrap a second quorum.
  */
 export function formatVoter({ cluster, random, electionTimeoutMs }: FaultContext): void {
   const node = random.pick(cluster.voters)
   const isNamed = cluster.nodes.every((other) =>
     logOf(other).voters.every(({ id, directoryId }) => id !== node.id || directoryId !== undefined),
   )
-  if (!isNamed || !isReplaceable(cluster, node)) return
+  const first = cluster.nodes.filter(({ id }) => cluster.firstVoters.some((voter) => voter.id === id))
+  const empty = first.filter((other) => other === node || other.disk.durable.endOffset === 0)
+  if (!isNamed || empty.length * 2 > first.length || !isReplaceable(cluster, node)) return
   cluster.reach.votersFormatted += 1
   node.replaceDisk({ joins: false })
   cluster.time.setTimer(random() * 3 * electionTimeoutMs, () => void node.start())

@@ -1,7 +1,8 @@
+import { seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { Cluster } from '../../src/cluster/cluster.ts'
 import type { SimulatedNode } from '../../src/cluster/node.ts'
-import { canElect, logOf } from '../../src/faults/membership.ts'
+import { canElect, formatVoter, isReplaceable, logOf } from '../../src/faults/membership.ts'
 import { noFaults } from '../no-faults.ts'
 
 t.test('a candidate with uncommitted voters is not elected if one of them is ahead', async (t) => {
@@ -33,4 +34,25 @@ t.test('a candidate with uncommitted voters is not elected if one of them is ahe
   t.equal(canElect(cluster.nodes), true)
   t.equal(canElect([second, third]), true)
   t.equal(canElect([first, third, observer]), false, 'the observer refuses, and does not stand')
+})
+
+t.test('the only first voter of a grown quorum is not formatted, but a later voter is', async (t) => {
+  const cluster = new Cluster({ ...noFaults, voters: 1, observers: 2 })
+  for (const node of cluster.nodes) await node.start()
+  const [first, ...added] = cluster.nodes as [SimulatedNode, SimulatedNode, SimulatedNode]
+  await cluster.run(5_000)
+  for (const { id, directoryId } of added) {
+    void first.process!.raft.addVoter({ id, directoryId })
+    cluster.monitor.touch(first)
+    await cluster.run(5_000)
+  }
+  const format = (node: SimulatedNode): boolean => {
+    const random = Object.assign(seededRandom(1), { pick: () => node })
+    formatVoter({ cluster, random, electionTimeoutMs: 1_000 })
+    return node.hasNewDisk
+  }
+
+  t.equal(isReplaceable(cluster, first), true)
+  t.equal(format(first), false)
+  t.equal(format(added[0]), true)
 })
