@@ -35,7 +35,8 @@ export function powerCuts(options: ApplicationOptions): Application {
   }
 }
 
-async function survive(run: Run): Promise<void> {
+/** Cuts the power once or twice, and keeps a minority of the brokers away. @throws Violation */
+export async function survive(run: Run): Promise<void> {
   const { options, cluster, disks, stage, random } = run
   const { sessionTimeoutMs, history } = cluster
   const nodes = random.shuffled(stage.nodes.filter(({ id }) => disks.members.has(id)))
