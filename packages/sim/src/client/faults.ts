@@ -65,9 +65,9 @@ async function isolate(stage: Stage): Promise<void> {
   await site.run(1_000)
 }
 
-async function replaceVoter(stage: Stage): Promise<void> {
+/** A node with a new id takes the place of `old`, which the first voter then removes. */
+export async function replaceVoter(stage: Stage, old = victimOf(stage)): Promise<void> {
   const { site, quorum } = stage
-  const old = victimOf(stage)
   const { id } = old
   const newId = Math.max(...site.voterIds) + 1
   if (old === quorum.leader) await site.finish('a transfer', quorum.leader.store.members.transferLeadership())
