@@ -1,6 +1,6 @@
 import type { OutgoingFrame, RequestContext, RequestHandler } from '@quorate/transport'
 
-/** An accepted connection, as its {@link FlowControl} sees it. @internal */
+/** An accepted connection, as its {@link FlowControl} sees it. */
 export interface ControlledConnection {
   /** Bytes of responses that have not reached the operating system. It falls in steps of at most 256 KiB. */
   readonly queuedBytes: number
@@ -10,7 +10,7 @@ export interface ControlledConnection {
   fail(reason: Error): void
 }
 
-/** Decides when one connection may receive requests, so that a server can bound its memory by making clients wait. @internal */
+/** Decides when one connection may receive requests, so that a server can bound its memory by making clients wait. */
 export interface FlowControl {
   /**
    * Called whenever more of a request has arrived, before it is buffered.
