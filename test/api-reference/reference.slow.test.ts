@@ -1,6 +1,7 @@
-import { join } from 'node:path'
+import { join, relative, sep } from 'node:path'
 import t from 'tap'
-import { Project } from 'ts-morph'
+import { Node, Project } from 'ts-morph'
+import { examplesOf } from '../../release/check-packages.ts'
 import { assertPage } from '../support/documented-page.ts'
 import { entryPoints } from '../support/entry-points.ts'
 import { renderEntryPoint, undocumented } from './render.ts'
@@ -48,6 +49,27 @@ t.test('a name is left out wherever its @internal stands', async (t) => {
     "export type { A, C } from './parts.ts'\n/** @internal */\nexport type { B } from './parts.ts'"
   const page = renderEntryPoint('parts', project.createSourceFile('/index.ts', index))
   t.same(page, ['## parts', '### C', '`type C = 3`'])
+})
+
+t.test('the examples of the doc comments compile', async (t) => {
+  project.resolveSourceFileDependencies()
+  const examples = project
+    .getSourceFiles()
+    .filter((file) => !file.isInNodeModules())
+    .flatMap((file) =>
+      Array.from(file.getFullText().matchAll(/\* @example\b(.*?)\*\//gs), ([, comment = ''], index) => {
+        const [program = 'aFencedProgram'] = examplesOf(comment.replaceAll(/^ *\* ?/gm, ''))
+        const name = `${relative(root, file.getFilePath()).replaceAll(sep, '-')}-${index}.ts`
+        return project.createSourceFile(join(root, 'test', name), program)
+      }),
+    )
+  t.ok(examples.length > 0)
+  for (const example of examples)
+    t.equal(
+      project.formatDiagnosticsWithColorAndContext(example.getPreEmitDiagnostics()),
+      '',
+      example.getBaseName(),
+    )
 })
 
 const links = [...packages.keys()].map((name) => `- [${name}](api/${name}.md)`)

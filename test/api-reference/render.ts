@@ -16,12 +16,14 @@ function docOf(node: Node): string | undefined {
     see: 'See',
   }
   return (comment ?? '')
+    .replaceAll(/\n+@example\n/g, '\n\n@example\n\n')
     .replaceAll(/\{@link ([^}]+)\}/g, '`$1`')
     .replaceAll(
       /(^|\s)@(param|returns|throws|default|example|see)\b/g,
       (_, space: string, tag: keyof typeof tags) => `${space}**${tags[tag]}**`,
     )
     .replaceAll('```ts', '```typescript')
+    .replaceAll("from '@quorate/", "from 'quorate/")
     .trim()
 }
 

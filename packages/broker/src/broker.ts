@@ -38,6 +38,18 @@ import type { LocalShards } from './shards/local-shards.ts'
  * Starts a broker. It registers and catches up in the background; `ready` waits for both.
  *
  * @throws TypeError for invalid options, or if the store's definition does not have the controller's parts at its top level
+ * @example
+ * ```ts
+ * import { openBroker } from '@quorate/broker'
+ * import { controller } from '@quorate/controller'
+ * import { openStore } from '@quorate/store'
+ *
+ * await using store = await openStore(controller, { path: './cluster' })
+ * await store.attempt.beginCluster({ clusterId: crypto.randomUUID() }) // refused after the first start
+ * const endPoints = [{ name: 'PLAINTEXT', host: 'localhost', port: 9092 }]
+ * await using broker = await openBroker({ store, id: 1, endPoints, logDirs: ['directory-1'] })
+ * await broker.ready()
+ * ```
  */
 export async function openBroker<D extends Controller = Controller>(
   options: BrokerOptions<ControllerChannel<D>, NoInfer<D>>,

@@ -113,6 +113,16 @@ const optionsCheck = onlyFields({
  * that ends in `:0` gets a unique number.
  *
  * @throws TypeError for invalid options
+ * @example
+ * ```ts
+ * import { memoryNetwork } from '@quorate/transport-memory'
+ *
+ * const network = memoryNetwork()
+ * await network.transport('berlin').listen('berlin', async (frame) => frame.toReversed())
+ * const connection = await network.transport('paris').connect('berlin')
+ * console.log(await connection.request(Uint8Array.of(1, 2, 3))) // the bytes 3, 2, 1
+ * network.kill('berlin') // breaks the connection
+ * ```
  */
 export function memoryNetwork(options: MemoryNetworkOptions = {}): MemoryNetwork {
   return new Network(checkedOptions('memoryNetwork', optionsCheck, options))

@@ -18,6 +18,15 @@ import { openStorage } from './open-storage.ts'
  * @throws LOG_NOT_FOUND, LOG_LOCKED, LOG_NOT_WRITABLE, LOG_DAMAGED (`details.findings` says what was found, and
  *   `details.offset` is the first offset that cannot be trusted), LOG_DISK_FULL (no room to migrate), LOG_IO, TypeError
  *   for invalid options
+ * @example
+ * ```ts
+ * import { createLog, openLog } from '@quorate/log'
+ *
+ * await createLog({ path: './orders' }) // only at the first start
+ * await using log = await openLog({ path: './orders' })
+ * await log.append([{ payload: Buffer.from('order 1 paid') }])
+ * for (const batch of await log.read(0)) console.log(batch.baseOffset, batch.payload)
+ * ```
  */
 export async function openLog(options: OpenLogOptions): Promise<Log> {
   const parsed = parseOpenOptions(withLegacyClock(options))

@@ -56,6 +56,20 @@ const refused = z.never({ error: 'the server has a definition; use connectDefini
  *
  * @throws TypeError for invalid options; SHARD_LOCKED, SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED, SHARD_REVISION_UNSUPPORTED,
  *   BROKER_STORAGE_MISMATCH, TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID
+ * @example
+ * ```ts
+ * import { controller } from '@quorate/controller'
+ * import { defineShards, serveDefinition, shardCommand, shardTable } from '@quorate/shards'
+ * import { openStore } from '@quorate/store'
+ * import { z } from 'zod'
+ *
+ * const hits = shardTable('hits', z.int())
+ * const hit = shardCommand({ hits }, {}, (tx, _, { key }) => tx.hits.set(key, (tx.hits.get(key) ?? 0) + 1))
+ * const pages = defineShards({ name: 'pages', shards: 4, commands: { hit } })
+ * await using store = await openStore(controller, { peers: { 1: 'controller:7701' } })
+ * await using server = await serveDefinition(pages, { store, id: 11, path: './11', listen: 'a:7711' })
+ * await server.broker.ready()
+ * ```
  */
 export async function serveDefinition<D extends Controller = Controller>(
   definition: ShardDefinition,

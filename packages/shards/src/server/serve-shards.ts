@@ -55,6 +55,19 @@ const maxInFlightRequests = 1_000_000
  *
  * @throws TypeError for invalid options; SHARD_LOCKED, SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED, SHARD_REVISION_UNSUPPORTED,
  *   BROKER_STORAGE_MISMATCH, TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID
+ * @example
+ * ```ts
+ * import { controller } from '@quorate/controller'
+ * import { serveShards, type ShardStorage } from '@quorate/shards'
+ * import { openStore } from '@quorate/store'
+ * import { z } from 'zod'
+ *
+ * declare const storage: ShardStorage<string, null>
+ * await using store = await openStore(controller, { peers: { 1: 'controller:7701' } })
+ * const data = { storage, change: z.string(), query: z.null() }
+ * await using server = await serveShards({ store, id: 11, path: './11', listen: 'a:7711', ...data })
+ * await server.broker.ready()
+ * ```
  */
 export function serveShards<Change, Query, D extends Controller = Controller>(
   options: ServeShardsOptions<Change, Query, D>,

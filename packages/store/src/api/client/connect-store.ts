@@ -27,10 +27,17 @@ import type { StoreClient } from './store-client.ts'
  * Creates a client for the commands of a store, for CLIs and short-lived functions. As on a node, a command runs once,
  * on the leader's latest state. The client connects at the first call.
  *
- *     await using client = connectStore({ flags, raise }, { peers: ['a:7000', 'b:7000', 'c:7000'] })
- *     await client.execute.raise({ name: 'new-checkout', by: 20 })
- *
  * @throws STORE_DEFINITION_INVALID; TypeError for invalid options
+ * @example
+ * ```ts
+ * import { command, connectStore, table } from '@quorate/store'
+ * import { z } from 'zod'
+ *
+ * const flags = table(1, { name: z.string(), on: z.boolean() }, { key: 'name' })
+ * const turn = command({ flags }, flags.fields, (tx, flag) => tx.flags.set(flag))
+ * await using client = connectStore({ flags, turn }, { peers: ['a:7000', 'b:7000', 'c:7000'] })
+ * await client.execute.turn({ name: 'dark-mode', on: true })
+ * ```
  */
 export function connectStore<D extends Definition>(
   definition: D & Complete<D>,

@@ -24,6 +24,17 @@ import { recordSecurity } from './store-security.ts'
  *   STORE_HISTORY_UNSUPPORTED, STORE_INDEX_FAILED (`indexPath` cannot be created or locked), STORE_DISK_FULL,
  *   STORE_TABLE_DAMAGED (only with `log`: open it again), TRANSPORT_ADDRESS_IN_USE,
  *   TRANSPORT_ADDRESS_INVALID, what `openLog` throws, and TypeError for invalid options
+ * @example
+ * ```ts
+ * import { command, openStore, table } from '@quorate/store'
+ * import { z } from 'zod'
+ *
+ * const flags = table(1, { name: z.string(), on: z.boolean() }, { key: 'name' })
+ * const turn = command({ flags }, flags.fields, (tx, flag) => tx.flags.set(flag))
+ * await using store = await openStore({ flags, turn }, { path: './flags' })
+ * await store.execute.turn({ name: 'dark-mode', on: true })
+ * console.log(store.image.flags.get('dark-mode')?.on) // true
+ * ```
  */
 export async function openStore<D extends Definition>(
   definition: D & Complete<D>,
