@@ -351,9 +351,6 @@ importers:
       redlock:
         specifier: 'catalog:'
         version: 5.0.0-beta.2
-      selfsigned:
-        specifier: 'catalog:'
-        version: 5.5.0
       zod:
         specifier: 'catalog:'
         version: 4.6.7
