@@ -44,7 +44,6 @@ catalog:
   fast-check: ^4.10.2
   fastest-levenshtein: ^1.0.16
   fs-native-extensions: ^1.5.1
-  ioredis: ^5.4.2
   js-tokens: ^9.0.1
   kafkajs: ^2.2.4
   knip: ^6.44.2
@@ -63,7 +62,6 @@ catalog:
   prom-client: ^15.1.3
   protobufjs: ^7.5.4
   tap: ^21.8.0
-  redlock: 5.0.0-beta.2
   re2js: ^2.10.0
   selfsigned: ^5.5.0
   txml: ^6.0.3

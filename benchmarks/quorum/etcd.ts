@@ -1,9 +1,8 @@
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { freeAddresses, type Loadable, loadableBy, startPeer } from './go-peer.ts'
-import type { Load } from './protocol.ts'
 
-/** Starts three members of the built program, and its client as a fourth process. A load with `names` takes locks instead of writing. */
+/** Starts three members of the built program, and its client as a fourth process. */
 export async function startEtcd(binary: string, directory: string): Promise<Loadable> {
   const clients = (await freeAddresses(3)).join(',')
   const peers = (await freeAddresses(3)).join(',')
@@ -14,18 +13,4 @@ export async function startEtcd(binary: string, directory: string): Promise<Load
   await Promise.all(members.map((member) => once(member.stdout, 'data')))
   const client = startPeer(binary, { clients })
   return loadableBy(client, [client, ...members])
-}
-
-/** Runs callers that take locks and release them, on new members. @returns locks a second */
-export async function measureEtcdLocks(
-  binary: string,
-  directory: string,
-  { names = 1, ...load }: Omit<Load, 'valueBytes'>,
-): Promise<number> {
-  const etcd = await startEtcd(binary, directory)
-  try {
-    return (await etcd.load({ ...load, names, valueBytes: 0 })).commitsPerSecond
-  } finally {
-    await etcd.close()
-  }
 }

@@ -8,12 +8,8 @@ export interface Load {
   readonly seconds: number
   /** Seconds before that, which do not count: programs that are compiled while they run are slow at first. */
   readonly warmUpSeconds: number
-  /** Where locks are taken and given back: how many there are. */
-  readonly names?: number
   /** Linearizable reads instead of writes, where a system has them. */
   readonly reads?: boolean
-  /** The option of `lock`. */
-  readonly awaitRelease?: boolean
 }
 
 /** What the benchmark asks of a voter's process, or of a client's, over its IPC channel. */

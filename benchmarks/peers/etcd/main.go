@@ -17,7 +17,6 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.etcd.io/etcd/client/v3/concurrency"
 	"go.etcd.io/etcd/server/v3/embed"
 )
 
@@ -29,8 +28,6 @@ type request struct {
 	ValueBytes    int     `json:"valueBytes"`
 	Seconds       float64 `json:"seconds"`
 	WarmUpSeconds float64 `json:"warmUpSeconds"`
-	// Of locks that are taken and released, instead of puts.
-	Names int `json:"names"`
 	// Linearizable reads of the keys that earlier puts have written, instead of puts.
 	Reads bool `json:"reads"`
 }
@@ -60,9 +57,6 @@ func main() {
 			return
 		}
 		work := putOf(strings.Repeat("v", asked.ValueBytes))
-		if asked.Names > 0 {
-			work = lockIn(asked.Names)
-		}
 		if asked.Reads {
 			work = get
 		}
@@ -86,18 +80,6 @@ func get(client *clientv3.Client, index int) func() {
 	return func() {
 		_, err := client.Get(context.Background(), fmt.Sprintf("key-%d", index))
 		check(err)
-	}
-}
-
-func lockIn(names int) caller {
-	return func(client *clientv3.Client, index int) func() {
-		session, err := concurrency.NewSession(client)
-		check(err)
-		return func() {
-			mutex := concurrency.NewMutex(session, fmt.Sprintf("/lock-%d", index%names))
-			check(mutex.Lock(context.Background()))
-			check(mutex.Unlock(context.Background()))
-		}
 	}
 }
 
