@@ -2,7 +2,7 @@
  * Runs one benchmark: `pnpm bench <name> [--json] [--plot] [--runs N] [--seconds S] [--gigabytes G] [--rounds N] [--partitions N] [--rows N]`.
  *
  * Every other file in this folder that exports `benchmark` is one. `store --log all` is `orderings`: the store on each place that can
- * keep its log. `log --sustained` is `log-sustained`; `quorum --counts` and `event-store --entities` are named likewise.
+ * keep its log. `log --sustained` is `log-sustained`; `quorum --counts` is named likewise.
  * `--release PATH` compares with another installed checkout. `instructions --path NAME` counts one path.
  * `headline --only GROUP` measures a group of the README's rows.
  * `--plot` writes the result, with the number of this release, to docs/performance/NAME.md and docs/plots.
@@ -22,7 +22,6 @@ const { positionals, values } = parseArgs({
     gigabytes: { type: 'string' },
     sustained: { type: 'boolean', default: false },
     counts: { type: 'boolean', default: false },
-    entities: { type: 'boolean', default: false },
     transactions: { type: 'boolean', default: false },
     growth: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '100' },
@@ -40,7 +39,7 @@ const { positionals, values } = parseArgs({
 const names = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith('.ts') && file !== 'index.ts' && file !== 'table.ts')
   .map((file) => file.slice(0, -'.ts'.length))
-const variant = (['sustained', 'counts', 'entities'] as const).find((option) => values[option])
+const variant = (['sustained', 'counts'] as const).find((option) => values[option])
 const asked = variant === undefined ? positionals[0] : `${positionals[0]}-${variant}`
 const name = asked === 'store' && values.log === 'all' ? 'orderings' : asked
 const size = values.gigabytes ?? (name === 'log-sustained' ? '4' : '1')
