@@ -1,8 +1,7 @@
 /**
  * Runs one benchmark: `pnpm bench <name> [--json] [--plot] [--runs N] [--seconds S] [--gigabytes G] [--rounds N] [--partitions N] [--rows N]`.
  *
- * Every other file in this folder that exports `benchmark` is one. `store --log all` is `orderings`: the store on each place that can
- * keep its log. `log --sustained` is `log-sustained`; `quorum --counts` is named likewise.
+ * Every other file in this folder that exports `benchmark` is one. `log --sustained` is `log-sustained`; `quorum --counts` is named likewise.
  * `--release PATH` compares with another installed checkout. `instructions --path NAME` counts one path.
  * `headline --only GROUP` measures a group of the README's rows.
  * `--plot` writes the result, with the number of this release, to docs/performance/NAME.md and docs/plots.
@@ -25,7 +24,6 @@ const { positionals, values } = parseArgs({
     transactions: { type: 'boolean', default: false },
     growth: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '100' },
-    log: { type: 'string' },
     release: { type: 'string' },
     path: { type: 'string' },
     storage: { type: 'string' },
@@ -40,8 +38,7 @@ const names = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith('.ts') && file !== 'index.ts' && file !== 'table.ts')
   .map((file) => file.slice(0, -'.ts'.length))
 const variant = (['sustained', 'counts'] as const).find((option) => values[option])
-const asked = variant === undefined ? positionals[0] : `${positionals[0]}-${variant}`
-const name = asked === 'store' && values.log === 'all' ? 'orderings' : asked
+const name = variant === undefined ? positionals[0] : `${positionals[0]}-${variant}`
 const size = values.gigabytes ?? (name === 'log-sustained' ? '4' : '1')
 const [runs, seconds, gigabytes, rounds] = [values.runs, values.seconds, size, values.rounds].map(Number) as [
   number,
@@ -51,7 +48,6 @@ const [runs, seconds, gigabytes, rounds] = [values.runs, values.seconds, size, v
 ]
 
 if (name === undefined || !names.includes(name)) fail(`which benchmark? There is: ${names.join(', ')}`)
-if (values.log !== undefined && name !== 'orderings') fail('--log takes "all", of the benchmark "store"')
 const [part, secondPart] = (['transactions', 'growth'] as const).filter((option) => values[option])
 if (part !== undefined && (name !== 'kafka' || values.plot || secondPart !== undefined))
   fail(`--${part} selects rows of the benchmark "kafka", and cannot be used with --plot or another selection`)
