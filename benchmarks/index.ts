@@ -21,7 +21,6 @@ const { positionals, values } = parseArgs({
     gigabytes: { type: 'string' },
     sustained: { type: 'boolean', default: false },
     counts: { type: 'boolean', default: false },
-    transactions: { type: 'boolean', default: false },
     growth: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '100' },
     release: { type: 'string' },
@@ -48,9 +47,9 @@ const [runs, seconds, gigabytes, rounds] = [values.runs, values.seconds, size, v
 ]
 
 if (name === undefined || !names.includes(name)) fail(`which benchmark? There is: ${names.join(', ')}`)
-const [part, secondPart] = (['transactions', 'growth'] as const).filter((option) => values[option])
-if (part !== undefined && (name !== 'kafka' || values.plot || secondPart !== undefined))
-  fail(`--${part} selects rows of the benchmark "kafka", and cannot be used with --plot or another selection`)
+const part = values.growth ? ('growth' as const) : undefined
+if (part !== undefined && (name !== 'kafka' || values.plot))
+  fail('--growth selects rows of the benchmark "kafka", and cannot be used with --plot')
 const withRelease = [
   'documents',
   'bursts',

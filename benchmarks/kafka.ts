@@ -4,7 +4,7 @@
  * the start is the median of `--runs`, at most 3.
  *
  * `--gigabytes G` scales all sizes and warm-ups. Below the default of 1, Kafka's JVMs are still cold and the ratios favour Quorate.
- * `--transactions` measures transactions instead, and `--growth` one broker with G and with 10 G on its disk. `--release PATH`
+ * `--growth` instead measures one broker with G and with 10 G on its disk. `--release PATH`
  * compares with an earlier release instead of Kafka, both from their sources. With it, `--only BYTES` runs only the four shapes with
  * that record size. The benchmark "headline" measures the latency.
  */
@@ -13,7 +13,6 @@ import { prepareKafkaJars } from '../torture/kafka/java.ts'
 import { growth, nameOf, type Shape, type Speeds, startup, throughput } from './kafka/measure.ts'
 import { buildPackage, inMemory, releaseServer, type System, withCluster } from './kafka/systems.ts'
 import { PerformanceTools } from './kafka/tools.ts'
-import { transactionRows } from './kafka/transactions.ts'
 import { type Benchmark, median, paired, type Row } from './table.ts'
 
 const peer = 'Kafka'
@@ -36,7 +35,7 @@ export const benchmark: Benchmark = async function* ({ runs, gigabytes, part, re
   if (release !== undefined) return yield* hasKafka ? releaseRows(release, gigabytes, only) : []
   const program = buildPackage()
   if (part !== undefined && !hasKafka) return
-  if (part !== undefined) return yield* (part === 'growth' ? growthRows : transactionRows)(program, gigabytes)
+  if (part !== undefined) return yield* growthRows(program, gigabytes)
   const starts = Math.min(runs, 3)
   const ours = await medianStartup(quorate(program), starts)
   const theirs = await medianStartup(apacheKafka, hasKafka ? starts : 0)

@@ -53,7 +53,7 @@ export interface BenchmarkOptions {
   readonly system?: string | undefined
   readonly only?: string | undefined
   /** Selects other rows of the Kafka benchmark. */
-  readonly part?: 'growth' | 'transactions' | undefined
+  readonly part?: 'growth' | undefined
 }
 
 /** Compares the value of `row` with its peer's. */
