@@ -1,6 +1,6 @@
 import { join, relative, sep } from 'node:path'
 import t from 'tap'
-import { Node, Project } from 'ts-morph'
+import { Project } from 'ts-morph'
 import { examplesOf } from '../../release/check-packages.ts'
 import { assertPage } from '../support/documented-page.ts'
 import { entryPoints } from '../support/entry-points.ts'

@@ -34,7 +34,7 @@ t.test('a replica that has left the ISR between two power cuts need not lead', a
 })
 
 t.test('a replica that has stayed in the ISR or eligible must lead', async (t) => {
-  const violation = { rule: 'intact in-sync replicas lead after a power cut' }
+  const violation = { message: /^intact in-sync replicas lead after a power cut/ }
   await t.rejects(cutTwice({ isr: [101, 102], eligibleLeaderReplicas: [] }), violation)
   await t.rejects(cutTwice({ isr: [], eligibleLeaderReplicas: [101, 102] }), violation)
 })
