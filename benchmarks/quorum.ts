@@ -69,7 +69,7 @@ function compare(
   const startOurs =
     (checkout?: string): Start =>
     async (directory) => {
-      const cluster = await startCluster(directory, 'voter.ts', checkout)
+      const cluster = await startCluster(directory, checkout)
       return { load: (load) => cluster[method](load), close: () => cluster.close() }
     }
   return inDirectory(async (directory) => {

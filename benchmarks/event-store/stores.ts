@@ -108,9 +108,8 @@ export async function onPostgresql(path: string, load: Load, seconds: number): P
   }
 }
 
-/** @param directory - the directory in `peers` that has it */
-export function loadPeer(name: string, directory: string = name): unknown {
-  const home = join(import.meta.dirname, '..', 'peers', directory)
+function loadPeer(name: string): unknown {
+  const home = join(import.meta.dirname, '..', 'peers', name)
   try {
     return createRequire(join(home, 'package.json'))(`@event-driven-io/${name}`)
   } catch (cause) {

@@ -1,15 +1,12 @@
-import { defineController } from '@quorate/controller'
+import type { Controller } from '@quorate/controller'
 import type { StoreClient } from '@quorate/store'
 import { directoryOf } from './log.ts'
-
-/** A controller whose brokers need not be heard from again. */
-export const controller = defineController({ sessionTimeoutMs: 86_400_000 })
 
 /** On a busy machine the largest requests take long. */
 export const commandTimeoutMs = 300_000
 
 /** Where operations are called: at a node, or from outside. */
-export type Caller = Pick<StoreClient<typeof controller>, 'execute'>
+export type Caller = Pick<StoreClient<Controller>, 'execute'>
 
 /** A broker as it was let in. */
 export type LetIn = Readonly<Record<'brokerId' | 'brokerEpoch' | 'currentMetadataOffset', number>>

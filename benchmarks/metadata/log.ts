@@ -31,25 +31,11 @@ export function metadataLog(topics: number): {
   return { log: [...batchesOf(records(ids))], ids }
 }
 
-/** So many changes of in-sync sets, anywhere in a cluster. */
-export function* changesIn(ids: readonly string[], count: number): Generator<RecordOf<Controller>> {
-  for (let i = 0; i < count; i += 1) {
-    // A prime leads all over the topics.
-    const topic = (i * 7_919) % ids.length
-    const partitionId = i % partitionsEach
-    const isr = replicasOf(topic, partitionId).slice(0, 2)
-    yield { type: 'PartitionChange', data: { topicId: ids[topic]!, partitionId, isr } }
-  }
-}
-
 /** Records as the log holds them. */
-export function* batchesOf(
-  records: Iterable<RecordOf<Controller>>,
-  size = batchRecords,
-): Generator<Uint8Array> {
+function* batchesOf(records: Iterable<RecordOf<Controller>>): Generator<Uint8Array> {
   let batch: RecordOf<Controller>[] = []
   for (const record of records) {
-    if (batch.push(record) < size) continue
+    if (batch.push(record) < batchRecords) continue
     yield Buffer.from(engine.encodeRecords(batch))
     batch = []
   }

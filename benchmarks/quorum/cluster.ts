@@ -18,26 +18,20 @@ export interface Cluster {
   readonly addresses: readonly string[]
   /** Loads it from inside the leader. */
   load(load: Load): Promise<LoadResult>
-  /** Loads it from inside another voter. */
-  loadFromFollower(load: Load): Promise<LoadResult>
   /** Loads it from a fourth process, over TCP. */
   loadFromClient(load: Load): Promise<LoadResult>
-  /** Loads it from inside the leader, and returns the work for each commit. Only `voter.ts` can count. */
+  /** Loads it from inside the leader, and returns the work for each commit. */
   count(counter: keyof typeof counters, load: Load): Promise<Record<'leader' | 'follower', Counts>>
   close(): Promise<void>
 }
 
-/** Starts three voters with their logs below `directory`, each running `program` on the packages of `checkout`, and waits until one leads. */
-export async function startCluster(
-  directory: string,
-  program = 'voter.ts',
-  checkout: string = thisCheckout,
-): Promise<Cluster> {
+/** Starts three voters with their logs below `directory`, on the packages of `checkout`, and waits until one leads. */
+export async function startCluster(directory: string, checkout: string = thisCheckout): Promise<Cluster> {
   const start = (script: string, args: readonly string[]): ChildProcess =>
     fork(join(import.meta.dirname, script), args, {
       execArgv: [...process.execArgv, ...onCheckout(checkout)],
     })
-  const voters = [1, 2, 3].map((id) => start(program, [String(id), join(directory, String(id))]))
+  const voters = [1, 2, 3].map((id) => start('voter.ts', [String(id), join(directory, String(id))]))
   const listening = await Promise.all(voters.map((voter) => nextReport(voter, 'listening')))
   const addresses = listening.map(({ address }) => address)
   const leading = voters.map(async (voter, index) => {
@@ -51,7 +45,6 @@ export async function startCluster(
   return {
     addresses,
     load: (load) => measure(leader.process, load),
-    loadFromFollower: (load) => measure(follower, load),
     loadFromClient: (load) => measure((client ??= start('client.ts', [leader.address])), load),
     async count(counter, load) {
       const both = [leader.process, follower]

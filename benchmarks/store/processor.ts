@@ -28,34 +28,3 @@ export async function cpuUntilIdle(task: () => unknown): Promise<number> {
   await task()
   return (await cpuWhenIdle()) - before
 }
-
-/** What a task cost. */
-export interface Cost {
-  readonly processorMs: number
-  /** The most of it that passed before a timer had its turn. */
-  readonly heldMs: number
-}
-
-/**
- * What `task` costs, by processor time. Not the time on the clock: on a busy machine everybody waits.
- */
-export async function costOf(task: () => Promise<unknown>): Promise<Cost> {
-  let [lastMs, heldMs] = [threadMs(), 0]
-  const look = (): void => {
-    const nowMs = threadMs()
-    heldMs = Math.max(heldMs, nowMs - lastMs)
-    lastMs = nowMs
-  }
-  const start = process.cpuUsage()
-  const looking = setInterval(look, 1)
-  await task()
-  look()
-  clearInterval(looking)
-  const { user, system } = process.cpuUsage(start)
-  return { processorMs: (user + system) / 1_000, heldMs }
-}
-
-function threadMs(): number {
-  const { user, system } = process.threadCpuUsage()
-  return (user + system) / 1_000
-}
