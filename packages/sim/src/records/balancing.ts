@@ -1,4 +1,5 @@
 import { type SeededRandom, seededRandom } from '@quorate/base/testing'
+import type { Partition } from '@quorate/broker'
 import { type BalancerSettings, ConfigResource, type ControllerImage, planMoves } from '@quorate/controller'
 import { addedReplicas, drainedBrokers, ownMoves } from '@quorate/controller/internal'
 import { check } from '../checks/violation.ts'
@@ -50,9 +51,10 @@ export class Balancing {
 
   afterEvent(image: ControllerImage): void {
     if (image === this.#seen) return
+    const before = this.#seen
     this.#seen = image
     this.#options.monitor.check(() => {
-      this.#checkNewMoves(image)
+      this.#checkNewMoves(image, before)
       checkThrottles(image)
     })
   }
@@ -76,7 +78,7 @@ export class Balancing {
     )
   }
 
-  #checkNewMoves(image: ControllerImage): void {
+  #checkNewMoves(image: ControllerImage, before: ControllerImage | undefined): void {
     const { reach } = this.#options.monitor
     const known = this.#moves
     const moves = ownMoves.values(image)
@@ -88,15 +90,37 @@ export class Balancing {
       reach.balancerMoves += 1
       if (name.startsWith('__')) reach.internalPartitionsBalanced += 1
       // An operator may already have taken it over.
-      const target = partition.replicas.filter((id) => !partition.removingReplicas.includes(id))
-      const factor = partition.replicas.length - addedReplicas(partition).length
-      check(
-        target.join() !== move.replicas.join() || target.length === factor,
-        'the balancer keeps the replication factor',
-        () => `${name}-${move.partitionId} has ${factor} replicas, and moves to [${target.join(', ')}]`,
+      if (targetOf(partition).join() !== move.replicas.join()) continue
+      checkFactor(
+        `${name}-${move.partitionId}`,
+        before?.partitions.get([move.topicId, move.partitionId]),
+        partition,
       )
     }
   }
+}
+
+type Assignment = Pick<Partition, 'addingReplicas' | 'removingReplicas' | 'replicas'>
+
+function targetOf({ replicas, removingReplicas }: Assignment): number[] {
+  return replicas.filter((id) => !removingReplicas.includes(id))
+}
+
+/**
+ * A move of the balancer has as many replicas as the partition had, or as the reassignment that it redirects. Those differ if an
+ * operator has raised the factor with the very target of the balancer's last move, which makes that reassignment the balancer's.
+ *
+ * @throws Violation
+ */
+export function checkFactor(name: string, before: Assignment | undefined, after: Assignment): void {
+  const target = targetOf(after)
+  const factor = after.replicas.length - addedReplicas(after).length
+  const redirected = before !== undefined && before.addingReplicas.length > 0 ? targetOf(before) : undefined
+  check(
+    target.length === factor || target.length === redirected?.length,
+    'the balancer keeps the replication factor',
+    () => `${name} has ${factor} replicas, and moves to [${target.join(', ')}]`,
+  )
 }
 
 /** The operator throttles with `*`, and every broker reads the balancer's throttle from its rows. */
