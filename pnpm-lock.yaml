@@ -339,6 +339,9 @@ importers:
       protobufjs:
         specifier: 'catalog:'
         version: 7.6.6
+      selfsigned:
+        specifier: 'catalog:'
+        version: 5.5.0
       zod:
         specifier: 'catalog:'
         version: 4.6.7
