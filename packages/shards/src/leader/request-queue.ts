@@ -19,7 +19,12 @@ export interface Response {
 /** A request that waits for its round. */
 export interface Waiting {
   readonly caller: Caller
-  readonly outcome: PromiseWithResolvers<Response>
+  /** Not `PromiseWithResolvers`: users compile this declaration, and the oldest supported TypeScript lacks that type. */
+  readonly outcome: {
+    readonly promise: Promise<Response>
+    resolve(response: Response): void
+    reject(error: unknown): void
+  }
   readonly sinceMs: number
   /** What it counts towards the limit. Undefined once it has an outcome. */
   bytes: number | undefined
