@@ -311,7 +311,10 @@ export class Archiver implements NodeArchiver {
       await chunks.look()
       this.#lookedAtMs = clock.now()
     }
+    const { stranger } = chunks
     if ((await this.#leavesFork(lineage, chunks)) || this.#hasEnded(lineage)) return
+    // It is a successor's head. From its own head, this node would send batches that may have expired since.
+    if ((stranger?.last.offset ?? 0) > (chunks.head?.last.offset ?? Infinity)) return chunks.refresh()
     if (!chunks.continuesHead()) chunks.beginRun()
     if (this.#leads) chunks.endRunIfReplayDiffers()
     const hadBoundary = backlog.boundary !== undefined

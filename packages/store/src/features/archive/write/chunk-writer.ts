@@ -23,6 +23,8 @@ export class ChunkWriter {
   sentCount = 0
   /** The name of the last base that this node has written. Another one that is ahead of the chunks may be of another log. */
   ownBase: string | undefined
+  /** Tells a lineage whose bases are gone from one that has had none yet. */
+  hasLostBases = false
   readonly #ports: WriterPorts
   /** The head that this node has last read or written. */
   #stored: Head | undefined
@@ -106,6 +108,7 @@ export class ChunkWriter {
     this.#ports.logger.warn({ code: 'STORE_ARCHIVE_DAMAGED' }, message)
     for (const { name } of this.bases) this.#distrusted.add(name)
     this.bases = []
+    this.hasLostBases = true
     this.head &&= { ...this.head, run: { ...this.head.run, restorable: 0 } }
   }
 

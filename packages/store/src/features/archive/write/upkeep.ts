@@ -1,7 +1,7 @@
 import type { Trouble } from '../../../problems/problem.ts'
 import type { Lineage } from '../../../state-machine/system/lineage-command.ts'
 import type { Claim } from '../format/documents.ts'
-import { claimName, folderOf } from '../format/names.ts'
+import { type BaseName, claimName, folderOf } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
 import { erasureDeadlineMs, retentionIntervalMs, whyBaseIsDue } from '../planner.ts'
 import { exitsIn } from '../read/lineages.ts'
@@ -89,6 +89,11 @@ export class Upkeep {
     // No audit looks at the chunks before the newest base.
     if (this.#unlistedFrom !== undefined) await this.auditIfDue({ mustList: true })
     await chunks.refreshBases()
+    // A leader that has lost its database never hears of its successor. It would put back data that retention has deleted.
+    const { node, signal } = this.#ports
+    const newest = chunks.bases.at(-1)
+    const mayBeStale = newest === undefined ? chunks.hasLostBases : newest.offset > node.offset
+    if (mayBeStale && this.#isBaseDue) await node.confirm({ signal })
     if (!this.#isBaseDue || !chunks.continuesHead()) return
     const sentBefore = chunks.sentCount
     this.#replay = { segments: await this.#writer.write(this.#lineage.ancestors[0]), sentBefore }
@@ -193,6 +198,10 @@ export class Upkeep {
     // No base is due while the history is being switched on: completing that ends the run, which then needs
     // another base.
     if (head === undefined || (history !== undefined && history.phase !== 'complete')) return false
+    // This node has caught up with a successor's run, and has yet to read its head.
+    const isAfterHead = ({ run, offset }: BaseName): boolean =>
+      run !== head.run.id && offset > head.last.offset && offset <= state.offset
+    if (bases.some(isAfterHead)) return false
     const facts = { bases, run: head.run.id, offset: state.offset, lastPurge: purge?.last }
     const replay = { segments: this.#replay.segments, chunks: sentCount - this.#replay.sentBefore }
     return whyBaseIsDue({ ...facts, replay, baseIntervalMs, nowMs: clock.wallTime() }) !== undefined
