@@ -64,6 +64,8 @@ export class Process {
   state: 'opening' | 'open' | 'dead' = 'opening'
   /** The ids that the subscriber has received, by type. */
   readonly received = { counted: [] as number[], echoed: [] as number[] }
+  /** The ids for which the consumer has called its handler in this process. */
+  readonly handled = new Set<number>()
   view: Pick<RunningProjection<never>, 'offset'> | undefined
   readonly #site: Site
 
@@ -134,7 +136,10 @@ export class Process {
     })
     void this.#persist(async () => {
       const query = { types: ['counted'] } as const
-      const consumer = await store.consume('echo', query, ({ data }, { execute }) => execute.echo(data))
+      const consumer = await store.consume('echo', query, ({ data }, { execute }) => {
+        this.handled.add(data.id)
+        return execute.echo(data)
+      })
       void consumer.failed.then(fail)
     })
     let after = 0

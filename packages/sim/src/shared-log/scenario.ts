@@ -8,6 +8,7 @@ import type { ScenarioReport } from '../scenario/scenario.ts'
 import { mix } from '../trace.ts'
 import { DatabaseCopy } from './database-copy.ts'
 import { Database } from './database.ts'
+import { expectProgress } from './expect-progress.ts'
 import { Process, type Site } from './process.ts'
 
 const faults = ['down', 'paused', 'unreachable', 'lossy', 'slow', 'deaf', 'mute', 'cut'] as const
@@ -126,15 +127,20 @@ class Run {
       'a purge does not finish',
     )
     const [due, { offset }] = [[...acknowledged], eraser.store]
+    // A holder that can renew its lease keeps the consumer, and then delivers at the pace of its own link.
+    const impaired = this.#processes.filter(({ machine: { link } }) => link === 'lossy' || link === 'slow')
+    const impairedSteps = (): number =>
+      due.filter((id) => impaired.some(({ handled }) => handled.has(id))).length
     for (const process of this.#healthy) {
       const { machine, received, store } = process
-      await this.#expect(boundMs.catchUp, () => {
+      const missing = (): string | undefined => {
         const echoed = new Set(received.echoed)
         const id = due.find((each) => !echoed.has(each))
         if (id !== undefined) return `node ${machine.id} has no echo of note ${id}`
         if ((process.view?.offset ?? -1) < offset) return `the projection of node ${machine.id} is behind`
         return store.replicated().history?.generations?.next && `node ${machine.id} has an open rewrite`
-      })
+      }
+      await this.#expect(boundMs.catchUp, missing, impairedSteps)
       const { counted, echoed } = received
       check(
         new Set(counted).size === counted.length,
@@ -209,10 +215,8 @@ class Run {
     }
   }
 
-  async #expect(limitMs: number, missing: () => string | undefined): Promise<void> {
-    for (let waitedMs = 0; waitedMs < limitMs && missing() !== undefined; waitedMs += 250)
-      await this.#work(250)
-    check(missing() === undefined, 'a healed majority makes progress', () => missing()!)
+  #expect(limitMs: number, missing: () => string | undefined, impairedSteps?: () => number): Promise<void> {
+    return expectProgress((forMs) => this.#work(forMs), { limitMs, missing, impairedSteps })
   }
 
   #finish(limitMs: number, work: Promise<unknown>, what: string): Promise<void> {
