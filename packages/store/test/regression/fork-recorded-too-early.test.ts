@@ -9,6 +9,8 @@ import { lineageOf, write } from '../support/archive-copies.ts'
 import { archived, archiving, contentsOf, MemoryBucket } from '../support/archiving.ts'
 import { people } from '../support/people.ts'
 
+const refuse = () => Promise.reject(new Error('refused'))
+
 t.test(
   'a fork is recorded at the last shared point, also among the batches that a node has dropped',
   async (t) => {
@@ -50,3 +52,48 @@ t.test(
     }
   },
 )
+
+t.test('a shared point restores although neither log knew that the other has it', async (t) => {
+  const { open, root, bucket, options, restored, skip } = archiving(t, {}, {})
+  await using original = await open()
+  await write(original, 'first').then(() => archived(original))
+  await write(original, 'last chunk').then(() => archived(original))
+  const lineage = await lineageOf(original)
+  // Only a base gets the next write.
+  const put = bucket.put.bind(bucket)
+  bucket.put = (name, bytes) => (name.startsWith('chunks/') ? refuse() : put(name, bytes))
+  await write(original, 'shared')
+  const [offset, shared] = [original.offset, await contentsOf(original)]
+  skip(86_400_000)
+  await until(() => bucket.names('bases/').length === 2)
+  bucket.isAway = true
+  // The copy starts from a snapshot, so it leaves a gap. No base of it shows the original which batches it has.
+  await original.snapshot()
+  cpSync(`${root}/store`, `${root}/copy`, { recursive: true })
+  const view = Object.assign(new MemoryBucket(), { objects: bucket.objects })
+  const putOfCopy = view.put.bind(view)
+  view.put = (name, bytes) => (name.startsWith(`bases/${lineage}`) ? refuse() : putOfCopy(name, bytes))
+  await using copy: Any = await openStore(people, {
+    ...options,
+    archive: { bucket: view },
+    path: `${root}/copy`,
+  } as Any)
+  await write(original, 'original')
+  const chunks = bucket.names('chunks/').length
+  await until(() => write(copy, 'copy').then(() => bucket.names('chunks/').length > chunks))
+
+  Object.assign(bucket, { isAway: false, put })
+  const lineages = [lineage]
+  for (const store of [original, copy]) {
+    await until(async () => (skip(1_000), ![lineage, undefined].includes(await lineageOf(store))))
+    lineages.push(await archived(store).then(() => lineageOf(store)))
+  }
+
+  for (const id of lineages) {
+    t.strictSame(await restored({ lineage: id, until: offset }), shared)
+    await t.rejects(restored({ lineage: id, until: offset + 1 }), {
+      code: 'STORE_ARCHIVE_LINEAGES',
+      details: { offset },
+    })
+  }
+})

@@ -7,6 +7,7 @@ import { basesFor } from '../../features/archive/planner.ts'
 import { contentsOf } from '../../features/archive/read/base-contents.ts'
 import { type Destination, findRoute, type Route, whyNoBase } from '../../features/archive/read/find-route.ts'
 import { lineageFor } from '../../features/archive/read/forks.ts'
+import { withLateForks } from '../../features/archive/read/late-forks.ts'
 import { LaterErasures } from '../../features/archive/read/later-erasures.ts'
 import { endOf, lineagesIn } from '../../features/archive/read/lineages.ts'
 import { StoreError } from '../../errors.ts'
@@ -63,13 +64,17 @@ export async function openArchive<D extends Definition>(
     logger.warn({ code: err.code, err }, `${err.message}; restoring without it`)
   const until =
     last === undefined ? {} : typeof last === 'number' ? { offset: last } : { timeMs: last.getTime() }
-  const archive = await lineagesIn(objects, (err, id) => (source.lineage ?? id) === id && warn(err))
+  let archive = await lineagesIn(objects, (err, id) => (source.lineage ?? id) === id && warn(err))
   for (const error of source.lineage === undefined ? archive.unreadable.values() : []) {
     // A caller who has forgotten the key must not get another store that happens to have none.
     if (key === undefined) throw error
     warn(error)
   }
-  const lineage = await lineageFor(objects, archive, until, source.lineage)
+  const lineage = await lineageFor(objects, archive, until, source.lineage).catch(async (error: unknown) => {
+    if (errorCode(error) !== 'STORE_ARCHIVE_LINEAGES') throw error
+    archive = await withLateForks(objects, archive)
+    return lineageFor(objects, archive, until, source.lineage)
+  })
   const heir = archive.lineages.find(({ id }) => id === source.lineage && id !== lineage.id)
   const end = await endOf(objects, lineage)
   const destination: Destination = { lineage, heir, all: archive.lineages, until, end }

@@ -1,0 +1,50 @@
+/*
+ * A log that leaves a lineage records the last point that it knows to be shared. That is too early if the other log has a gap there, or
+ * archives shared batches afterwards. Once both have a base in their new lineages, their spans show where they have really parted.
+ */
+import { lastSharedOffset } from '../../../protocol/ancestry.ts'
+import type { Exit } from '../format/documents.ts'
+import { type ArchiveObjects, ifUnusable } from '../objects.ts'
+import { type CommonPoint, commonPoint } from './common-point.ts'
+import type { StoredArchive, StoredLineage } from './lineages.ts'
+
+/** Moves each fork of running logs to the last archived point that they all have. It reads every manifest of their lineage. */
+export async function withLateForks(objects: ArchiveObjects, archive: StoredArchive): Promise<StoredArchive> {
+  const lineages: StoredLineage[] = []
+  for (const lineage of archive.lineages) {
+    const point = await lastCommonPoint(objects, lineage, archive.lineages)
+    const exits = new Map(Array.from(lineage.exits, ([heir, exit]) => [heir, movedTo(point, exit)]))
+    lineages.push({ ...lineage, exits })
+  }
+  return { ...archive, lineages }
+}
+
+async function lastCommonPoint(
+  objects: ArchiveObjects,
+  { id, exits }: StoredLineage,
+  all: readonly StoredLineage[],
+): Promise<CommonPoint['point']> {
+  const logs = []
+  for (const {
+    id: heir,
+    bases: [first],
+  } of all) {
+    if (first === undefined || exits.get(heir)?.fork?.wasRunning !== true) continue
+    const { spans } = (await objects.manifest(first.name).catch(ifUnusable(() => undefined))) ?? {}
+    logs.push({ spans: spans?.list ?? [], end: first.offset })
+  }
+  const [one, ...others] = logs
+  const shared = Math.min(...others.map(({ spans }) => lastSharedOffset(one!.spans, spans) ?? 0))
+  // The objects of a third log lower the limit.
+  return shared === Infinity ? undefined : (await commonPoint(objects, id, one!, shared)).point
+}
+
+function movedTo(point: CommonPoint['point'], exit: Exit): Exit {
+  const { fork } = exit
+  if (point === undefined || fork?.wasRunning !== true || point.offset <= fork.after) return exit
+  const sinceMs = Math.max(fork.sinceMs, point.timeMs + 1)
+  return {
+    ...exit,
+    fork: { ...fork, after: point.offset, sinceMs, ownSinceMs: Math.max(fork.ownSinceMs, sinceMs) },
+  }
+}
