@@ -218,7 +218,13 @@ export class ForkedArchive {
     const isOld = [...side.points.values()].some(
       ({ offset, atMs }) => offset >= point.offset && atMs <= time.nowMs - retainMs,
     )
-    const hasExpired = refusal?.code === 'STORE_ARCHIVE_GAP' && isOld
+    // Retention deletes an expired lineage's chunks first and its bases last, so a run may end while a base lacks its segments.
+    const isBeingDeleted =
+      this.#isAbandoned(point.lineage) &&
+      ![...this.#bucket.objects.keys()].some((name) => name.startsWith(`chunks/${point.lineage}/`))
+    const hasExpired =
+      isOld &&
+      (refusal?.code === 'STORE_ARCHIVE_GAP' || (refusal?.code === 'STORE_ARCHIVE_DAMAGED' && isBeingDeleted))
     check(
       refusal === undefined || (mayRefuse && (refusal.code === 'STORE_ARCHIVE_LINEAGES' || hasExpired)),
       restoreRule,
