@@ -1,8 +1,12 @@
 // Virtual time.
 // Found by `pnpm sim --shared-log`: a node that lacked the batches after its last chunk recorded the fork at that chunk.
 import { cpSync } from 'node:fs'
+import { systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t from 'tap'
+import { exitSchema } from '../../src/features/archive/format/documents.ts'
+import { exitName } from '../../src/features/archive/format/names.ts'
+import { ArchiveObjects } from '../../src/features/archive/objects.ts'
 import { openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { lineageOf, write } from '../support/archive-copies.ts'
@@ -96,4 +100,10 @@ t.test('a shared point restores although neither log knew that the other has it'
       details: { offset },
     })
   }
+
+  // A third log has left too, and has no base that shows which batches it has.
+  const objects = new ArchiveObjects({ bucket, clock: systemClock, signal: undefined })
+  const exit = await objects.findJson(exitName(lineage, lineages[1]!), exitSchema)
+  await objects.putJson(exitName(lineage, '0123456789ab'), exit!)
+  await t.rejects(restored({ lineage, until: offset }), { code: 'STORE_ARCHIVE_LINEAGES' })
 })

@@ -25,13 +25,13 @@ async function lastCommonPoint(
   all: readonly StoredLineage[],
 ): Promise<CommonPoint['point']> {
   const logs = []
-  for (const {
-    id: heir,
-    bases: [first],
-  } of all) {
-    if (first === undefined || exits.get(heir)?.fork?.wasRunning !== true) continue
-    const { spans } = (await objects.manifest(first.name).catch(ifUnusable(() => undefined))) ?? {}
-    logs.push({ spans: spans?.list ?? [], end: first.offset })
+  for (const [heir, { fork }] of exits) {
+    if (fork?.wasRunning !== true) continue
+    const first = all.find((each) => each.id === heir)?.bases[0]
+    const manifest = first && (await objects.manifest(first.name).catch(ifUnusable(() => undefined)))
+    // Nothing else shows which batches that log has.
+    if (manifest?.spans === undefined) return undefined
+    logs.push({ spans: manifest.spans.list, end: manifest.point.offset })
   }
   const [one, ...others] = logs
   const shared = Math.min(...others.map(({ spans }) => lastSharedOffset(one!.spans, spans) ?? 0))
