@@ -22,7 +22,7 @@ interface Directory {
  */
 export async function copyDirectory(context: FaultContext): Promise<void> {
   const { cluster, random, electionTimeoutMs } = context
-  // Lets snapshots in progress finish, so that the directory does not change while it is copied.
+  // Lets snapshots in progress finish.
   await cluster.run(10 * electionTimeoutMs)
   const followers = cluster.voters.filter((node) => node.status?.role === 'follower')
   if (followers.length === 0) return
@@ -91,7 +91,24 @@ async function runCopy(
   return code
 }
 
-async function copyOf({ log, snapshots }: SimulatedProcess['raftOptions']): Promise<Directory> {
+type Source = Pick<SimulatedProcess['raftOptions'], 'log' | 'snapshots'>
+
+/** An idle node may still take a snapshot, and trim its log. The copy then begins again. */
+export async function copyOf(source: Source): Promise<Directory> {
+  const layout = (): string =>
+    [source.log.startOffset, ...(source.snapshots?.all ?? []).map(({ endOffset }) => endOffset)].join()
+  for (;;) {
+    const before = layout()
+    try {
+      const copy = await copyOnce(source)
+      if (layout() === before) return copy
+    } catch (error) {
+      if (layout() === before) throw error
+    }
+  }
+}
+
+async function copyOnce({ log, snapshots }: Source): Promise<Directory> {
   const copy = { log: memoryLog(), snapshots: await openMemorySnapshots() }
   for (const snapshot of snapshots?.all ?? []) {
     const { endOffset, epoch, timestampMs } = snapshot
