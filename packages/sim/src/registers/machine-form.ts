@@ -73,9 +73,9 @@ export function inForm(
     },
     snapshotMade: () => machine.snapshotMade(),
     load: (contents, id) => machine.load(contents, id),
-    // A rare long wait lets an election or the leader's snapshot arrive meanwhile.
+    // A rare long wait lets an election or the leader's snapshot arrive meanwhile. Two in a row make a leader hand over.
     ...(applyMs !== undefined && {
-      applyDelayMs: () => random() * applyMs * (random.chance(0.02) ? 100 : 1),
+      applyDelayMs: () => random() * applyMs * (random.chance(0.02) && !monitor.mustKeepLeader ? 100 : 1),
     }),
   }
 }
