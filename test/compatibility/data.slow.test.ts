@@ -3,6 +3,7 @@ import { abstention } from './data/abstention.ts'
 import { addresses } from './data/addresses.ts'
 import { balancerAtRest, balancerRepair, balancerRows } from './data/balancer.ts'
 import { replicasInDoubt } from './data/doubt.ts'
+import { fieldTypes } from './data/field-types.ts'
 import { firstLoad } from './data/first-load.ts'
 import { fleets } from './data/fleets.ts'
 import { log, logSet, mergedLogs, raft } from './data/logs.ts'
@@ -13,6 +14,7 @@ import { partitions } from './data/partitions.ts'
 import { retargetedReassignment } from './data/reassignment.ts'
 import { replicatedShards } from './data/replicated-shards.ts'
 import { awaitedResumePoint } from './data/resume-point.ts'
+import { shardTables } from './data/shard-tables.ts'
 import { emptyReplicas, shardServers } from './data/shards.ts'
 import { backup, coordination, migrated, store } from './data/stores.ts'
 import { ownTakeover } from './data/takeover.ts'
@@ -49,3 +51,5 @@ testFixture('replicated-shards', replicatedShards)
 testFixture('balancer-repair', balancerRepair)
 testFixture('balancer-at-rest', balancerAtRest)
 testFixture('own-takeover', ownTakeover)
+testFixture('shard-tables', shardTables)
+testFixture('field-types', fieldTypes)

@@ -31,6 +31,7 @@ import {
 } from './engines.ts'
 import { keptOutcomes, keptTags, overtakenConsumers, residue, sweeps } from './erasures.ts'
 import { eventLines } from './event-lines.ts'
+import { fieldTypes } from './field-types.ts'
 import { toJson } from './fixture.ts'
 import { firstLoad } from './first-load.ts'
 import { fleets } from './fleets.ts'
@@ -44,6 +45,7 @@ import { retargetedReassignment } from './reassignment.ts'
 import { replicatedShards } from './replicated-shards.ts'
 import { awaitedResumePoint } from './resume-point.ts'
 import { afterPurge, beforePurge, duringPurge, shedding, storedTags } from './rewrites.ts'
+import { shardTables } from './shard-tables.ts'
 import { emptyReplicas, shardServers } from './shards.ts'
 import { backup, coordination, migrated, store } from './stores.ts'
 import { tableLayout } from './table-layout.ts'
@@ -116,6 +118,8 @@ const fixtures = {
   'balancer-repair': balancerRepair,
   'balancer-at-rest': balancerAtRest,
   'own-takeover': ownTakeover,
+  'shard-tables': shardTables,
+  'field-types': fieldTypes,
 }
 
 for (const [name, fixture] of Object.entries(fixtures)) {
