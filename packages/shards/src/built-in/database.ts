@@ -28,6 +28,8 @@ export interface Database {
 const tuning = { writeBufferSize: 8 * 1_048_576, maxFileSize: 4 * 1_048_576, cacheSize: 32 * 1_048_576 }
 /** A page ends with the row that exceeds it. */
 const pageBytes = 262_144
+/** `getSync` of classic-level 3.0.0 cuts a string key short if a character of several bytes crosses the end of its buffer. */
+const keyAsBytes = { keyEncoding: 'buffer' } as const
 
 /** @throws SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED */
 export async function openDatabase(root: string, { hasLabel, clock, report, fail }: Host): Promise<Database> {
@@ -45,7 +47,7 @@ export async function openDatabase(root: string, { hasLabel, clock, report, fail
   )
   const space = diskSpaceOf(path)
   return {
-    get: (key) => level.getSync(key),
+    get: (key) => level.getSync<Buffer, Buffer>(Buffer.from(key), keyAsBytes),
     iterator: (range) => level.iterator({ ...range, highWaterMarkBytes: pageBytes } as typeof range),
     write(lists) {
       const batch = level.batch()

@@ -34,7 +34,8 @@ function storageOn(database: Level<string, Uint8Array>): IndexStorage {
   return {
     get(key) {
       try {
-        return database.getSync(key)
+        // classic-level 3.0.0 cuts a string key short if a character of several bytes crosses the end of its buffer.
+        return database.getSync<Buffer, Uint8Array>(Buffer.from(key), { keyEncoding: 'buffer' })
       } catch (error) {
         return rethrow(error)
       }
