@@ -68,7 +68,7 @@ catalog:
   typescript: ^7.0.2
   ws: ^8.23.0
   yaml: ^2.9.1
-  zod: ^4.6.7
+  zod: ^4.7.3
   buffer: ^6.0.3
   crc-32: ^1.2.2
   playwright-core: ^1.66.1
