@@ -5,6 +5,7 @@
  */
 export { expiresSoon } from './expires-soon.ts'
 export { isInstance } from './is-instance.ts'
+export { onlyOptions } from './only-options.ts'
 export { defer } from './real-timers.ts'
 export { processWarnings } from './warning-logger.ts'
 export { withDefaults } from './with-defaults.ts'
