@@ -8,10 +8,15 @@ export function isInstance<Instance>(
   value: unknown,
   type: (abstract new (...args: never[]) => Instance) & { readonly name: string },
 ): value is Instance {
-  if (value instanceof type) return true
-  return (
-    typeof value === 'object' && value !== null && !(value instanceof Object) && inherits(value, type.name)
-  )
+  try {
+    if (value instanceof type) return true
+    return (
+      typeof value === 'object' && value !== null && !(value instanceof Object) && inherits(value, type.name)
+    )
+  } catch {
+    // A revoked proxy has no prototype to ask for.
+    return false
+  }
 }
 
 function inherits(value: object, className: string): boolean {

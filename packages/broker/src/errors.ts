@@ -1,4 +1,7 @@
 import { errorCode, isInstance } from '@quorate/base'
+import { errorMessage, propertyOf } from '@quorate/base/internal'
+
+export { errorMessage }
 
 /**
  * The codes of {@link BrokerError}. BROKER_NOT_SERVING and BROKER_FETCH_REJECTED are codes of an `RpcError`.
@@ -74,7 +77,10 @@ const remedies: Readonly<Record<string, string>> = {
 
 /** What to do about an error, or one of its causes, that comes from the environment and not from a bad disk. */
 export function remedyFor(error: unknown): string | undefined {
-  return remedies[errorCode(error) ?? ''] ?? (isInstance(error, Error) ? remedyFor(error.cause) : undefined)
+  return (
+    remedies[errorCode(error) ?? ''] ??
+    (isInstance(error, Error) ? remedyFor(propertyOf(error, 'cause')) : undefined)
+  )
 }
 
 /** Whether a storage error says that one log has lost data, while the others keep working. */
@@ -96,9 +102,4 @@ export function isRefusal(error: unknown): boolean {
 export function unlessRefused(error: unknown): false {
   if (isRefusal(error)) return false
   throw error
-}
-
-/** The message of any thrown value. */
-export function errorMessage(error: unknown): string {
-  return isInstance(error, Error) ? error.message : String(error)
 }

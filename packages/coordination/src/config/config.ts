@@ -1,4 +1,5 @@
 import { serialize } from 'node:v8'
+import { errorMessage } from '@quorate/base/internal'
 import { Refusal } from '@quorate/store'
 import type { CoordinationStore } from '../coordination-store.ts'
 import { CoordinationError } from '../errors.ts'
@@ -98,7 +99,7 @@ function sizeOf(path: string, value: unknown): number {
   try {
     return serialize(value).byteLength
   } catch (cause) {
-    const message = `the value of '${path}' is invalid: ${(cause as Error).message}`
+    const message = `the value of '${path}' is invalid: ${errorMessage(cause)}`
     throw new CoordinationError('COORDINATION_CONFIG_INVALID', message, { path }, { cause })
   }
 }

@@ -5,6 +5,7 @@ import { openMemoryLog } from '@quorate/log/memory'
 import { command, localOrdering, openStore, partOf, scope, StoreError } from '@quorate/store'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
+import { unprintable } from '../../../base/test/support/unprintable.ts'
 import { assignUnit, fleet, joinFleet, type JoinFleetOptions } from '../../src/index.ts'
 import { planes, recorder } from '../support/workers.ts'
 
@@ -157,6 +158,17 @@ t.test(
     t.same([active(), a.state, calls.length], [['x@b', 'y@b'], 'online', 3])
   },
 )
+
+for (const [kind, thrown] of Object.entries(unprintable))
+  t.test(`work that throws ${kind} counts as a failure`, async (t) => {
+    const { clock, store, join, move } = await open(t)
+    await join('a', () => {
+      throw thrown
+    })
+    await move('x', 'a')
+    await clock.advance(1_000)
+    t.match(store.image.workers.failures.get('x'), { error: /./ })
+  })
 
 t.test('work that throws is retried with a backoff, and its failures clear once it has run', async (t) => {
   const { clock, store, join, move, calls, warnings } = await open(t)

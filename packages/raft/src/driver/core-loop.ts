@@ -1,4 +1,13 @@
-import { afterSending, EarliestTimer, InvariantError, NewestValue, type Offset, Turn } from '@quorate/base'
+import {
+  afterSending,
+  EarliestTimer,
+  InvariantError,
+  isInstance,
+  NewestValue,
+  type Offset,
+  Turn,
+} from '@quorate/base'
+import { errorMessage, errorText } from '@quorate/base/internal'
 import type { Core } from '../core/core.ts'
 import type { Effect, WriteId } from '../core/effects.ts'
 import type { BatchesSent, Event, NewPayload } from '../core/events.ts'
@@ -97,10 +106,10 @@ export class CoreLoop {
   /** Stops the node after a failure, and reports the cause. */
   fail(reason: Error | undefined): void {
     if (this.hasStopped) return
-    const error = reason ?? new RaftError('RAFT_STATE_MACHINE_INVALID', 'a callback failed without a reason')
+    const error = reportable(reason)
     this.#stop('failed')
-    const what = error instanceof InvariantError ? 'broken invariant' : 'failure'
-    this.#options.options.logger.error({ err: error }, `node stops after a ${what}: ${error.message}`)
+    const what = isInstance(error, InvariantError) ? 'broken invariant' : 'failure'
+    this.#options.options.logger.error({ err: error }, `node stops after a ${what}: ${errorMessage(error)}`)
     this.#options.onFailed(error)
   }
 
@@ -244,4 +253,13 @@ export class CoreLoop {
     this.#proposals.clear()
     this.roles.close()
   }
+}
+
+/** The value with which `failed` resolves. That reads its `then`, which a revoked proxy refuses. */
+function reportable(reason: Error | undefined): Error {
+  const code = 'RAFT_STATE_MACHINE_INVALID'
+  if (reason === undefined || reason === null)
+    return new RaftError(code, 'a callback failed without a reason')
+  if (typeof reason !== 'object' || isInstance(reason, Object)) return reason
+  return new RaftError(code, `a callback threw ${errorText(reason)}`)
 }

@@ -1,4 +1,5 @@
 import { errorCode, type Logger } from '@quorate/base'
+import { errorMessage } from '@quorate/base/internal'
 import type { StoreError } from '../errors.ts'
 import { closed, stopped } from '../client/calls/node-errors.ts'
 
@@ -56,7 +57,7 @@ export class NodeLifetime {
     }
     const { logger } = this.#options
     const code = errorCode(reason)
-    logger.error({ err: reason, code }, `the store stops: ${reason.message}`)
+    logger.error({ err: reason, code }, `the store stops: ${errorMessage(reason)}`)
     // The default logger drops other codes, and the store must not stop in silence.
     if (code?.startsWith('STORE_') !== true) logger.warn({ code: 'STORE_FAILED' }, stopped(reason).message)
     this.#end(stopped(reason))

@@ -3,11 +3,11 @@ import {
   backoffMs,
   type Cancel,
   type Clock,
-  isInstance,
   type Logger,
   type Random,
   sleep,
 } from '@quorate/base'
+import { errorMessage } from '@quorate/base/internal'
 import { bounds, type Trouble } from './problem.ts'
 import type { Problems } from './problems.ts'
 
@@ -93,7 +93,7 @@ export class Retry implements Disposable {
     const { clock, random, logger, problems } = this.#ports
     const { code, details, what, backoff, afterMs = bounds.outageMs, isLoggedByLoop = false } = this.#policy
     const { count = 0, firstMs = clock.now(), isReported = false } = this.#current ?? {}
-    const message = `${what}; retrying: ${isInstance(err, Error) ? err.message : String(err)}`
+    const message = `${what}; retrying: ${errorMessage(err)}`
     const isProblem = clock.now() - firstMs >= afterMs
     // A changed message is logged at most once in `stallMs`, because it may name another object or offset at
     // each attempt.

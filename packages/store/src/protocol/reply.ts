@@ -1,5 +1,5 @@
-import { inspect } from 'node:util'
 import { isInstance } from '@quorate/base'
+import { errorMessage, errorText, inspected, propertyOf } from '@quorate/base/internal'
 import type { Asker } from './asker.ts'
 import { reasonIn, StoreError } from '../errors.ts'
 import type { Advance } from '../state-machine/system/consumer-rows.ts'
@@ -171,9 +171,11 @@ export const moved = {
 
 /** The reply for a command that threw `error`. */
 export function failure(command: string, error: unknown): Failure {
-  if (error instanceof StoreError)
+  if (isInstance(error, StoreError))
     return { kind: 'failed', code: error.code, message: error.message, cause: error }
-  const thrown = isInstance(error, Error) ? `${error.name}: ${error.message}` : inspect(error, { depth: 1 })
+  const thrown = isInstance(error, Error)
+    ? `${errorText(propertyOf(error, 'name') ?? 'Error')}: ${errorMessage(error)}`
+    : inspected(error, { depth: 1 })
   return {
     kind: 'failed',
     code: 'STORE_COMMAND_FAILED',
@@ -188,7 +190,7 @@ export function errorOf(command: string, { code, message, cause }: Failure): Sto
   const details = {
     command,
     ...(reason !== undefined && { reason }),
-    ...(cause instanceof StoreError && cause.details),
+    ...(isInstance(cause, StoreError) && cause.details),
   }
   return new StoreError(code as StoreError['code'], message, details, cause === undefined ? {} : { cause })
 }

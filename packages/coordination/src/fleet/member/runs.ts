@@ -1,4 +1,3 @@
-import { inspect } from 'node:util'
 import {
   backoffMs,
   type Cancel,
@@ -8,6 +7,7 @@ import {
   type Random,
   sleep,
 } from '@quorate/base'
+import { errorMessage, inspected, propertyOf } from '@quorate/base/internal'
 import { CoordinationError } from '../../errors.ts'
 import { checkedSignal, type Hold } from '../../locks/hold.ts'
 import type { Session } from '../../session/session.ts'
@@ -210,7 +210,7 @@ export class Runs {
 
 /** Describes anything that user code can throw. */
 export function messageOf(error: unknown): string {
-  return isInstance(error, Error) && typeof error.message === 'string' ? error.message : inspect(error)
+  return isInstance(error, Error) ? errorMessage(error) : inspected(error)
 }
 
 function revoked(unit: string): CoordinationError {
@@ -219,5 +219,5 @@ function revoked(unit: string): CoordinationError {
 }
 
 function isAbort(error: unknown, signal: AbortSignal): boolean {
-  return error === signal.reason || (isInstance(error, Error) && error.name === 'AbortError')
+  return error === signal.reason || (isInstance(error, Error) && propertyOf(error, 'name') === 'AbortError')
 }

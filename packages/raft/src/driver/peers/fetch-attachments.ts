@@ -1,5 +1,5 @@
 import { type Cancel, encodedBytes } from '@quorate/base'
-import { within } from '@quorate/base/internal'
+import { errorText, within } from '@quorate/base/internal'
 import { type AttachmentHandler, type Attachments, maxAttachmentBytes } from '../../attachments.ts'
 import { retryWaitMs } from '../../core/follower/fetch-request.ts'
 import { RaftError } from '../../errors.ts'
@@ -131,7 +131,7 @@ export class FetchAttachments implements Attachments {
       (error: unknown) => {
         if (!this.#ends(fetch, carried)) return
         fetch.reject(error)
-        carried?.reject(unanswered(to, String(error)))
+        carried?.reject(unanswered(to, errorText(error)))
       },
     )
   }

@@ -1,4 +1,5 @@
-import { type Epoch, isInstance } from '@quorate/base'
+import { type Epoch } from '@quorate/base'
+import { errorMessage, propertyOf } from '@quorate/base/internal'
 import type { NodeId, RaftResponse } from '../../messages.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { Leadership } from '../../ports.ts'
@@ -78,6 +79,5 @@ export class QuorumLog {
 
 /** The message of the error that explains why a request failed. */
 function reasonOf(error: unknown): string {
-  const { cause = error } = error as { readonly cause?: unknown }
-  return isInstance(cause, Error) ? cause.message : String(cause)
+  return errorMessage(propertyOf(error, 'cause') ?? error)
 }

@@ -6,7 +6,7 @@ import {
   type SnapshotInfo,
   type Snapshots,
 } from '@quorate/base'
-import { overlapsSnapshots } from '@quorate/base/internal'
+import { errorMessage, overlapsSnapshots } from '@quorate/base/internal'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { CoreLoop } from '../core-loop.ts'
@@ -174,11 +174,11 @@ export class SnapshotKeeper {
         return options.logger.info({ err, ...position }, "the leader's snapshot has overtaken this node's")
       // The steps after the file is complete can fail too.
       const isMade = this.#existing(position) !== undefined
-      if (!isMade) this.#failure = messageOf(err)
+      if (!isMade) this.#failure = errorMessage(err)
       const what = isMade
         ? 'the snapshot was made, but a later step failed'
         : 'no snapshot was made, so the log grows'
-      const message = `${what}: ${messageOf(err)}`
+      const message = `${what}: ${errorMessage(err)}`
       options.logger.error({ code: 'SNAPSHOT_FAILED', err, ...position }, message)
     })
   }
@@ -274,7 +274,7 @@ export class SnapshotKeeper {
       // The caller does not wait for a piece, which may never come.
       if (pieces.isReading) failEarly(error)
       const released = pieces.release().catch((err: unknown) => {
-        const message = `cannot close the iterator of an abandoned snapshot: ${messageOf(err)}`
+        const message = `cannot close the iterator of an abandoned snapshot: ${errorMessage(err)}`
         logger.error({ code: 'SNAPSHOT_FAILED', err, ...position }, message)
       })
       // The next snapshot may need what this one holds. `close` does not wait for that.
@@ -342,12 +342,6 @@ export class SnapshotKeeper {
     if (start === undefined) return
     await options.log.deleteBefore(start.endOffset).catch((error: unknown) => loop.fail(error as Error))
   }
-}
-
-/** A process warning has no fields, so its message must have the cause. */
-function messageOf(error: unknown): string {
-  const { message } = Object(error) as { readonly message?: unknown }
-  return typeof message === 'string' ? message : String(error)
 }
 
 /** Raft's own data for a snapshot or a checkpoint of the applied state, which ends at `offset`. */

@@ -1,9 +1,10 @@
-import { errorCode, type Logger } from '@quorate/base'
+import { errorCode, isInstance, type Logger } from '@quorate/base'
+import { errorMessage } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 
 /** Logs the stack of a bug in a command on the node that ran it: a remote caller receives only the message. */
 export function logCommandError(logger: Logger, command: string, error: unknown): void {
-  if (!(error instanceof StoreError))
+  if (!isInstance(error, StoreError))
     logger.error({ err: error, command }, `command ${command} threw an error`)
 }
 
@@ -33,7 +34,7 @@ export function noLeaderError(
 
 /** STORE_FAILED: the store stopped because of `cause`. */
 export function stopped(cause: Error): StoreError {
-  return new StoreError('STORE_FAILED', `the store stopped: ${cause.message}`, {}, { cause })
+  return new StoreError('STORE_FAILED', `the store stopped: ${errorMessage(cause)}`, {}, { cause })
 }
 
 /** STORE_RESTORE_INCOMPLETE */

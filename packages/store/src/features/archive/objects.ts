@@ -1,4 +1,5 @@
-import { type Clock, errorCode, isInstance, raceSignal, sleep } from '@quorate/base'
+import { type Clock, errorCode, raceSignal, sleep } from '@quorate/base'
+import { errorMessage } from '@quorate/base/internal'
 import type { z } from 'zod'
 import { StoreError } from '../../errors.ts'
 import { type Bucket, scannedNames } from './bucket.ts'
@@ -184,7 +185,7 @@ export class ArchiveObjects {
       return await raceSignal(send(ended.signal), ended.signal)
     } catch (cause) {
       signal?.throwIfAborted()
-      const message = `cannot ${what} in the bucket: ${isInstance(cause, Error) ? cause.message : String(cause)}`
+      const message = `cannot ${what} in the bucket: ${errorMessage(cause)}`
       throw new StoreError('STORE_ARCHIVE_UNAVAILABLE', message, {}, { cause })
     } finally {
       cancel()

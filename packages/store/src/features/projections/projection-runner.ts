@@ -1,4 +1,5 @@
 import { type Cancel, errorCode, NewestValue } from '@quorate/base'
+import { errorText } from '@quorate/base/internal'
 import type { TableDirectory } from '../../disk-tables/table-directory.ts'
 import { StoreError } from '../../errors.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
@@ -374,7 +375,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
 
   #fail(offset: number, cause: unknown, isUnreadable: boolean = false): void {
     const projection = this.#name
-    const message = `the projection ${projection} stopped at offset ${offset}: ${String(cause)}`
+    const message = `the projection ${projection} stopped at offset ${offset}: ${errorText(cause)}`
     this.#failure = isUnreadable
       ? new StoreError(
           'STORE_EVENT_UNREADABLE',

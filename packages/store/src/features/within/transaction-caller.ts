@@ -1,4 +1,4 @@
-import { backoffMs, type Clock, raceSignal, type Logger, type Random, sleep } from '@quorate/base'
+import { backoffMs, type Clock, isInstance, type Logger, raceSignal, type Random, sleep } from '@quorate/base'
 import { firstCountedId, randomBatchId } from '../../protocol/ancestry.ts'
 import { schemaUpdate, withAnnouncements } from '../../protocol/announcements.ts'
 import { appendBytes } from '../../protocol/frame-limit.ts'
@@ -177,7 +177,7 @@ export class TransactionCaller {
         view = viewAfter(view, [step], Buffer.from(this.#records.written(start)), decision.state)
         entities = history.entitiesOf(view, call, signal)
       } catch (error) {
-        if (!(error instanceof EntityPending)) throw error
+        if (!isInstance(error, EntityPending)) throw error
         await error.loaded
       }
     }

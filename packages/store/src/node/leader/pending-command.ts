@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import type { Request } from '../../state-machine/engine.ts'
 import { detachResult } from '../../state-machine/commands/result.ts'
 import { StoreError } from '../../errors.ts'
@@ -167,7 +168,7 @@ export class PendingCommand extends Stopwatch implements Ending {
   /** The reply for an error of the command at `offset`. Only a rejection takes the offset of an event to another process. */
   failedWith(error: unknown, offset: number): Reply {
     const isOfEvent =
-      error instanceof StoreError && ofHistory.has(error.code) && this.request.session !== undefined
+      isInstance(error, StoreError) && ofHistory.has(error.code) && this.request.session !== undefined
     return isOfEvent ? new Answer(encodeRejection(error), offset) : failure(this.request.command, error)
   }
 }

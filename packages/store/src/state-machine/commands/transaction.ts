@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import type { CommandAt, Definition, Entity, Memory } from '../../schema/definition/parts.ts'
 import type { ScopePlan } from '../../schema/definition/plan.ts'
 import { StoreError, upgradePending } from '../../errors.ts'
@@ -265,7 +266,7 @@ export class Transaction extends RecordApplier {
       if (handler.take?.(record, this) !== true) this.foldBack(this.#out, start)
     } catch (cause) {
       // A table rejects a row before it changes, so the command may catch that. An event may be half applied.
-      if (handler.shape.kind === 'table' && cause instanceof StoreError) this.#out.length = start
+      if (handler.shape.kind === 'table' && isInstance(cause, StoreError)) this.#out.length = start
       else this.#broken = { cause }
       throw cause
     }

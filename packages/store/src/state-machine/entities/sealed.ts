@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import { isInstance } from '@quorate/base/internal'
+import { errorText, isInstance } from '@quorate/base/internal'
 import { immutableDate, immutableMap, immutableSet } from '../../schema/bytes/immutable.ts'
 
 /** Each sealed object, with the instances of classes that it is or contains. */
@@ -46,7 +46,7 @@ export function appearanceOf(instance: object): string {
     try {
       return Reflect.get(instance, name) as unknown
     } catch (error) {
-      return String(error)
+      return errorText(error)
     }
   })
   return inspect(values, { depth: 8, maxArrayLength: null, maxStringLength: null })

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib'
+import { errorText } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 import { TextWindow } from '../../schema/bytes/text-window.ts'
@@ -189,7 +190,7 @@ export class EventCatalog {
       const record = handler.replacementOf(data as object, handler.erased(data as never, { tags }) as object)
       return { record, tags: this.written(record, 0)[0]!.tags }
     } catch (cause) {
-      const message = `cannot mask the event at offset ${offset} (${type}): ${String(cause)}; nothing was written`
+      const message = `cannot mask the event at offset ${offset} (${type}): ${errorText(cause)}; nothing was written`
       throw new StoreError('STORE_ERASURE_FAILED', message, { offset, type }, { cause })
     }
   }
@@ -282,7 +283,7 @@ export class EventCatalog {
       return handler.dataOf(from.number(), count, from)
     } catch (cause) {
       const type = handler.slot.name
-      const message = `an event of ${type} with record id ${handler.typeId} cannot be read: ${String(cause)}`
+      const message = `an event of ${type} with record id ${handler.typeId} cannot be read: ${errorText(cause)}`
       throw new StoreError('STORE_RECORD_UNREADABLE', message, { type }, { cause })
     }
   }
@@ -306,7 +307,7 @@ function tagsOf({ tags, slot }: EventHandler, data: unknown): readonly string[] 
   try {
     found = tags(data as never)
   } catch (cause) {
-    throw invalidTags(slot.name, `tags threw ${String(cause)}`, cause)
+    throw invalidTags(slot.name, `tags threw ${errorText(cause)}`, cause)
   }
   if (Array.isArray(found) && found.every((tag) => typeof tag === 'string')) return found
   throw invalidTags(slot.name, tagsFault(found) as string)

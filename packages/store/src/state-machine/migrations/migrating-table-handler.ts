@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base/internal'
+import { errorMessage, isInstance } from '@quorate/base/internal'
 import { StoreError, upgradePending } from '../../errors.ts'
 import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -238,8 +238,8 @@ export class MigratingTableHandler extends TableHandler {
 }
 
 function describe(cause: unknown): string {
-  const path = cause instanceof ValueError && cause.path.length > 0 ? `${cause.path.join('.')}: ` : ''
-  return path + (isInstance(cause, Error) ? cause.message : String(cause))
+  const path = isInstance(cause, ValueError) && cause.path.length > 0 ? `${cause.path.join('.')}: ` : ''
+  return path + errorMessage(cause)
 }
 
 /** The table cannot be written until its migration has run. */

@@ -1,3 +1,5 @@
+import { isInstance } from '@quorate/base'
+import { errorText } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import { RecordApplier } from '../apply/record-applier.ts'
@@ -88,8 +90,8 @@ export class Loader {
       } else if (start === end) this.#isComplete = true
       else while (!from.isAtEnd) this.#applier.fold(from)
     } catch (error) {
-      if (error instanceof StoreError) throw error
-      throw invalid(String(error), error, this.#applier.lastSlot?.name)
+      if (isInstance(error, StoreError)) throw error
+      throw invalid(errorText(error), error, this.#applier.lastSlot?.name)
     }
   }
 }

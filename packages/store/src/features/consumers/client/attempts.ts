@@ -1,4 +1,5 @@
 import { backoffMs, errorCode, sleep } from '@quorate/base'
+import { errorText } from '@quorate/base/internal'
 import { StoreError } from '../../../errors.ts'
 import { bounds } from '../../../problems/problem.ts'
 import { maxDeaths } from '../../../state-machine/system/consumer-trial.ts'
@@ -408,7 +409,7 @@ export class Attempts {
     const message = `the handler of the consumer ${JSON.stringify(name)} has failed at offset ${offset}`
     await term.report(offset, cause, { pauses: action === 'pause' })
     if (action === 'stop')
-      throw new StoreError('STORE_CONSUMER_FAILED', `${message}: ${String(cause)}`, { offset }, failure)
+      throw new StoreError('STORE_CONSUMER_FAILED', `${message}: ${errorText(cause)}`, { offset }, failure)
     if (action === 'park')
       await term.commit(attempt, true).catch(async (error: unknown) => {
         if (errorCode(error) === 'STORE_CONSUMER_FAILED') await term.report(offset, cause, { isFull: true })

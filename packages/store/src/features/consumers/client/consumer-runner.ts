@@ -1,5 +1,5 @@
 import { errorCode } from '@quorate/base'
-import { within } from '@quorate/base/internal'
+import { errorMessage, within } from '@quorate/base/internal'
 import { StoreError } from '../../../errors.ts'
 import type { ConsumerRequest, ConsumerStatus } from '../../../state-machine/system/consumer-command.ts'
 import { Alarm } from '../../../client/alarm.ts'
@@ -303,7 +303,7 @@ export class ConsumerRunner implements Consumer {
     const { name } = this.#spec
     meter?.add('store_consumer_failures', 1)
     const fields = { code: 'STORE_CONSUMER_FAILED', err: error, consumer: name }
-    logger.error(fields, `the consumer ${JSON.stringify(name)} stops in this process: ${error.message}`)
+    logger.error(fields, `the consumer ${JSON.stringify(name)} stops in this process: ${errorMessage(error)}`)
   }
 
   async #close(): Promise<void> {

@@ -1,5 +1,5 @@
-import { inspect } from 'node:util'
 import { assertInvariant, errorCode, isInstance } from '@quorate/base'
+import { errorMessage, inspected } from '@quorate/base/internal'
 import { StoreError } from '../../../errors.ts'
 import { type CatchUp, catchUpOf } from '../../../state-machine/system/consumer-queries.ts'
 import type { Advance } from '../../../state-machine/system/consumer-rows.ts'
@@ -216,7 +216,7 @@ export class ConsumerTerm {
     await this.flush()
     if (this.#isLeaderOlder) return
     const code = clipped(errorCode(cause) ?? 'STORE_CONSUMER_FAILED', failureLimits.code)
-    const message = clipped(isInstance(cause, Error) ? cause.message : cause, failureLimits.message)
+    const message = clipped(isInstance(cause, Error) ? errorMessage(cause) : cause, failureLimits.message)
     const failure = { holder: this.#claimant.holder, offset, code, message, pauses: false, ...marks }
     await askConsumers(this.#ports, this.#spec.name, { kind: 'fail', ...failure })
   }
@@ -293,5 +293,5 @@ export class ConsumerTerm {
 }
 
 function clipped(text: unknown, length: number): string {
-  return (typeof text === 'string' ? text : inspect(text, { depth: 0 })).slice(0, length).toWellFormed()
+  return (typeof text === 'string' ? text : inspected(text, { depth: 0 })).slice(0, length).toWellFormed()
 }
