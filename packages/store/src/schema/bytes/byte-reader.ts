@@ -42,6 +42,8 @@ export class ByteReader {
   freezes = true
   /** Whether the values become part of an image. Their dates are read-only then. */
   isImage = false
+  /** Bytes that are not a record have another limit, or none. */
+  elementLimit = maxElements
   /** Counts the objects that had fields of a newer definition. */
   newerObjects = 0
 
@@ -292,7 +294,7 @@ export class ByteReader {
     this.#elements += count
     // Each takes a byte at least, so nothing is made room for that cannot be there.
     if (count > this.#end - this.at) throw new UnreadableBytesError('they end too early')
-    if (this.#elements > maxElements) throw new TooManyElementsError()
+    if (this.#elements > this.elementLimit) throw new TooManyElementsError()
     return count
   }
 

@@ -1,7 +1,7 @@
 import { isInstance } from '@quorate/base/internal'
 // Unlike the main entry point, this one loads no native addon.
 import { Packr } from 'msgpackr/pack'
-import { ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-reader.ts'
+import { ByteReader, maxDepth, maxElements, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import { immutableDate, immutableMap, immutableSet } from '../bytes/immutable.ts'
 import { ownBuffer, rowBuffer } from '../bytes/row-buffers.ts'
 import { Marked } from '../definition/marked.ts'
@@ -65,14 +65,54 @@ export function packedCodec(kind: string, depth = 0): Codec {
   }
 }
 
-/** Serializes one storable value outside a row. @throws ValueError */
-export function packValue(value: unknown): Uint8Array {
-  return new Uint8Array(pack(value, 0, 'other'))
+/** A value is certain to exceed the limit that {@link packValue} was given. */
+export class TooLargeError extends RangeError {
+  override readonly name = 'TooLargeError'
 }
 
-/** The inverse of {@link packValue}. The result is frozen. @throws UnreadableBytesError */
+/** The bytes that the value in `toWire` may still take. It counts no more than msgpackr will write. */
+const packing = { room: Infinity }
+
+/**
+ * Serializes one storable value outside a row.
+ *
+ * @param maxBytes - bounds the work for a value that is far larger, or that repeats one part. The caller still checks the result's length
+ * @throws ValueError, TooLargeError
+ */
+export function packValue(value: unknown, maxBytes = Infinity): Uint8Array {
+  const { room } = packing
+  packing.room = maxBytes
+  try {
+    return new Uint8Array(pack(value, 0, 'other'))
+  } finally {
+    packing.room = room
+  }
+}
+
+/** The inverse of {@link packValue}. Each element takes a byte, so the caller limits only the bytes. The result is frozen. @throws UnreadableBytesError */
 export function unpackValue(bytes: Uint8Array): unknown {
-  return fromWire(unpack(bytes).wire, 0, 'other')
+  return fromWire(unpack(bytes, Infinity).wire, 0, 'other')
+}
+
+/** Counts the items, entries and fields of a packed value at every depth, and builds none. @throws UnreadableBytesError */
+export function elementsIn(bytes: Uint8Array): number {
+  guard.elementLimit = Infinity
+  guard.reset(bytes)
+  let elements = 0
+  for (let left = 1; left > 0; left--) {
+    if (isMapType(guard.next)) {
+      const fields = guard.map()
+      left += 2 * fields
+      elements += fields
+    } else if (isArrayType(guard.next)) {
+      const length = guard.array()
+      if (length === 0) throw damaged()
+      left += length
+      if (guard.next === tag.map) elements += length >> 1
+      else if (guard.next !== tag.buffer || length !== 2) elements += length - 1
+    } else guard.skip()
+  }
+  return elements
 }
 
 /** Whether a packed value comes next. */
@@ -114,6 +154,7 @@ function hasWire(value: unknown, wire: unknown, depth: number): boolean {
 /** Tags what MessagePack has no type for, and refuses what msgpackr would change silently. @throws ValueError */
 function toWire(value: unknown, depth: number, use: Use): unknown {
   if (depth > maxDepth) throw new ValueError(`it is nested more than ${maxDepth} deep, or holds itself`)
+  take(1)
   if (typeof value === 'string') return wellFormed(value)
   if (typeof value === 'function' || typeof value === 'symbol') throw cannotStore(value)
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? [tag.negativeZero] : value
@@ -150,14 +191,22 @@ function instanceToWire(value: object, depth: number, use: Use): unknown {
     return [tag.set, ...[...value].map((item, i) => nestedToWire(item, i, depth, use))]
   if (isInstance(value, Map))
     return [tag.map, ...[...value].flat().map((item, i) => nestedToWire(item, i >> 1, depth, use))]
-  if (value instanceof Uint8Array) return Buffer.isBuffer(value) ? [tag.buffer, value] : value
+  if (value instanceof Uint8Array) {
+    take(value.length)
+    return Buffer.isBuffer(value) ? [tag.buffer, value] : value
+  }
   if (isInstance(value, Date) && !Number.isNaN(value.getTime())) return value
   if (value instanceof Marked && use === 'input')
     return [tag[value.kind], toWire(value.value, depth + 1, use)]
   throw cannotStore(value)
 }
 
+function take(bytes: number): void {
+  if ((packing.room -= bytes) < 0) throw new TooLargeError()
+}
+
 function wellFormed(text: string): string {
+  take(text.length)
   if (text.isWellFormed()) return text
   throw new ValueError('a string with half of a surrogate pair cannot be stored')
 }
@@ -168,7 +217,8 @@ const marked = '\uFEFF'.padEnd(65)
 let dropsMark: boolean | undefined
 
 /** msgpackr trusts its input, so lengths and extension types are checked first. @throws UnreadableBytesError */
-function unpack(bytes: Uint8Array): Unpacked {
+function unpack(bytes: Uint8Array, elementLimit = maxElements): Unpacked {
+  guard.elementLimit = elementLimit
   guard.reset(bytes).skip({ standardOnly: true })
   const { elements } = guard
   try {
@@ -191,11 +241,18 @@ function unpackAroundStrings(from: ByteReader): unknown {
   const { at, next } = from
   const item = (): unknown => unpackAroundStrings(from)
   if (next >= 0xd9 && next <= 0xdb) return from.string()
-  if (next >> 4 === 0x9 || next === 0xdc || next === 0xdd) return Array.from({ length: from.array() }, item)
-  if (next >> 4 === 0x8 || next === 0xde || next === 0xdf)
-    return new Map(Array.from({ length: from.map() }, () => [item(), item()]))
+  if (isArrayType(next)) return Array.from({ length: from.array() }, item)
+  if (isMapType(next)) return new Map(Array.from({ length: from.map() }, () => [item(), item()]))
   from.skip()
   return packr.unpack(from.copy(at))
+}
+
+function isArrayType(byte: number): boolean {
+  return byte >> 4 === 0x9 || byte === 0xdc || byte === 0xdd
+}
+
+function isMapType(byte: number): boolean {
+  return byte >> 4 === 0x8 || byte === 0xde || byte === 0xdf
 }
 
 /** The inverse of {@link toWire}. The result is frozen, and shares no memory with the bytes. @throws UnreadableBytesError */
