@@ -1,10 +1,10 @@
-import { randomId } from '@quorate/base'
 import { Refusal } from '@quorate/store'
-import type { ShardCallOptions } from '../client/calls.ts'
+import { type ShardCallOptions, signalOf } from '../client/calls.ts'
 import { type ConnectShardsOptions, openClient, packInput, unpackResult } from '../client/connect-shards.ts'
 import type { ShardName } from '../client/routes.ts'
+import { uniqueId } from '../client/unique-id.ts'
 import { ShardError } from '../errors.ts'
-import { executeApi, queryApi } from '../protocol/command-apis.ts'
+import { executeApi, executeByNumberApi, queryApi } from '../protocol/command-apis.ts'
 import { checkDefinition, type ShardDefinition, shardOf, type ShardProcedure } from './definition.ts'
 import { type Outcome, outcomes } from './format.ts'
 import { checkKey } from './table-view.ts'
@@ -13,21 +13,24 @@ type Arguments<Input> = {} extends Input
   ? [input?: Input, options?: ShardCallOptions]
   : [input: Input, options?: ShardCallOptions]
 
-type Callers<All, Target, Thrown> = {
+type Callers<All, Thrown> = {
   readonly [Name in keyof All]: All[Name] extends ShardProcedure<
     'command' | 'query',
     infer Input,
     infer Result
   >
-    ? (key: Target, ...rest: Arguments<Input>) => Promise<Exclude<Awaited<Result>, Thrown>>
+    ? (
+        key: string | { readonly shard: number },
+        ...rest: Arguments<Input>
+      ) => Promise<Exclude<Awaited<Result>, Thrown>>
     : never
 }
 
 /**
- * Calls the commands and queries of a definition. The first argument is the key that chooses the shard. Concurrent calls have no order.
+ * Calls the commands and queries of a definition. The first argument is the key that chooses the shard, or `{ shard }` with its number. Concurrent calls have no order.
  *
  * Inputs and results may hold JSON's values, `undefined`, `bigint`, `Uint8Array`, `Date`, `Map` and `Set`, and results are frozen. Only
- * after SHARD_OUTCOME_UNKNOWN or the signal's reason may a call that has thrown take effect. An invalid key is a TypeError.
+ * after SHARD_OUTCOME_UNKNOWN or the signal's reason may a call that has thrown take effect. An invalid key or an unknown option is a TypeError.
  */
 export interface TypedShardClient<
   Definition extends ShardDefinition = ShardDefinition,
@@ -40,11 +43,11 @@ export interface TypedShardClient<
    *   SHARD_LIMIT_EXCEEDED, SHARD_DISK_FULL, SHARD_LEADERS_LOST, SHARD_DEFINITION_MISMATCH, SHARD_STORAGE_MISMATCH, SHARD_NOT_FOUND,
    *   SHARD_NOT_AUTHORIZED, SHARD_UNAVAILABLE, SHARD_CLOSED, SHARD_OUTCOME_UNKNOWN
    */
-  readonly execute: Callers<Definition['commands'], string, Refusal>
+  readonly execute: Callers<Definition['commands'], Refusal>
   /** Like `execute`, but it resolves with a refusal. */
-  readonly attempt: Callers<Definition['commands'], string, never>
-  /** Runs a linearizable query, on a key's shard or on the one with the number `shard`. It throws as `execute` does, but has no unknown outcome. */
-  readonly read: Callers<Definition['queries'], string | { readonly shard: number }, Refusal>
+  readonly attempt: Callers<Definition['commands'], never>
+  /** Runs a linearizable query. It throws as `execute` does, but has no unknown outcome. */
+  readonly read: Callers<Definition['queries'], Refusal>
   /** Like `ShardClient.export`, for the shard with this number. */
   export(shard: number, options?: ShardCallOptions): AsyncIterable<Uint8Array>
   /** Like `ShardClient.import`. @throws also SHARD_STORAGE_MISMATCH for the export of another name, number, count or storage; SHARD_DISK_FULL */
@@ -71,10 +74,18 @@ export function connectDefinition<Definition extends ShardDefinition>(
   definition: Definition,
   options: ConnectShardsOptions,
 ): TypedShardClient<Definition> {
+  return connectAs(uniqueId(), definition, options)
+}
+
+/** {@link connectDefinition} with a given id, which a simulation draws from its seed. */
+export function connectAs<Definition extends ShardDefinition>(
+  clientId: string,
+  definition: Definition,
+  options: ConnectShardsOptions,
+): TypedShardClient<Definition> {
   checkDefinition('connectDefinition', definition)
-  const { client, calls, clock, random, timeoutMs, inputBytes } = openClient('connectDefinition', options)
+  const { client, calls, clock, timeoutMs, inputBytes } = openClient('connectDefinition', options)
   const { name: topicName, numPartitions: shards } = definition.topic
-  const clientId = randomId(random)
   /** Consecutive calls of a shard share a row of receipts. `behindMs` is how far this clock is behind that shard's. */
   const sessions = new Map<number, { sequence: number; behindMs: number }>()
 
@@ -84,18 +95,29 @@ export function connectDefinition<Definition extends ShardDefinition>(
     throw new TypeError(`a shard of ${topicName} must be a number from 0 to ${shards - 1}`)
   }
 
-  const attempt: Call = async (name, key, given = {}, { signal } = {}) => {
-    checkKey(key, `the key of ${name}`)
+  const routed = (
+    name: string,
+    target: unknown,
+  ): { readonly key: string | null; readonly shard: ShardName } => {
+    if (typeof target === 'object' && target !== null)
+      return { key: null, shard: numbered((target as { readonly shard?: unknown }).shard) }
+    checkKey(target, `the key of ${name}`)
+    return { key: target, shard: numbered(shardOf(target, shards)) }
+  }
+
+  const attempt: Call = async (name, target, given = {}, how) => {
+    const signal = signalOf(name, how)
+    const { key, shard } = routed(name, target)
     const input = packInput(given, inputBytes)
-    const partitionId = shardOf(key, shards)
+    const { partitionId } = shard
     let session = sessions.get(partitionId)
     if (session === undefined) sessions.set(partitionId, (session = { sequence: 0, behindMs: 0 }))
     for (let count = 0; count < maxDeadlines; count++) {
       const sequence = session.sequence++
       const deadlineMs = Math.max(0, Math.ceil(clock.wallTime() + session.behindMs + timeoutMs))
       const { response, isRepeat } = await calls.sendUntilKnown(
-        { topicName, partitionId },
-        executeApi,
+        shard,
+        key === null ? executeByNumberApi : executeApi,
         (kind) => ({ shards, name, key, input, clientId, sequence, deadlineMs, attempt: kind }),
         { isRepeatable: false, signal },
       )
@@ -113,13 +135,9 @@ export function connectDefinition<Definition extends ShardDefinition>(
     )
   }
 
-  const query: Call = async (name, target, given = {}, { signal } = {}) => {
-    const isNumbered = typeof target === 'object' && target !== null
-    if (!isNumbered) checkKey(target, `the key of ${name}`)
-    const key = isNumbered ? null : target
-    const shard = numbered(
-      key === null ? (target as { readonly shard?: unknown }).shard : shardOf(key, shards),
-    )
+  const query: Call = async (name, target, given = {}, how) => {
+    const signal = signalOf(name, how)
+    const { key, shard } = routed(name, target)
     const body = { shards, name, key, input: packInput(given, inputBytes) }
     const { response } = await calls.sendUntilKnown(shard, queryApi, () => body, {
       isRepeatable: true,

@@ -1,9 +1,9 @@
-import { randomId } from '@quorate/base'
 import { type Chunks, type Piece, PieceReader, SnapshotDecoder } from '../format/snapshot-stream.ts'
 import { endExportApi, exportApi, importApi } from '../protocol/client-apis.ts'
 import { Pace } from '../protocol/pace.ts'
-import type { CallPorts, Calls, ShardCallOptions } from './calls.ts'
+import type { CallPorts, Calls } from './calls.ts'
 import type { Route, ShardName } from './routes.ts'
+import { uniqueId } from './unique-id.ts'
 
 export interface BackupPorts extends CallPorts {
   readonly calls: Calls
@@ -12,10 +12,10 @@ export interface BackupPorts extends CallPorts {
 
 export async function* exportShard(
   name: ShardName,
-  { signal }: ShardCallOptions,
-  { calls, connections, clock, random, logger, pieceBytes }: BackupPorts,
+  signal: AbortSignal | undefined,
+  { calls, connections, clock, logger, pieceBytes }: BackupPorts,
 ): AsyncGenerator<Uint8Array> {
-  const stream = randomId(random)
+  const stream = uniqueId()
   const pace = new Pace(clock, pieceBytes)
   // A backup that is damaged must fail now, and not when it is needed.
   const decoder = new SnapshotDecoder()
@@ -53,10 +53,10 @@ export async function* exportShard(
 export async function importShard(
   name: ShardName,
   source: Chunks | Uint8Array,
-  { signal }: ShardCallOptions,
-  { calls, clock, random, pieceBytes }: BackupPorts,
+  signal: AbortSignal | undefined,
+  { calls, clock, pieceBytes }: BackupPorts,
 ): Promise<void> {
-  const stream = randomId(random)
+  const stream = uniqueId()
   const pace = new Pace(clock, pieceBytes)
   const reader = new PieceReader(bytesOf(source instanceof Uint8Array ? [source] : source))
   try {

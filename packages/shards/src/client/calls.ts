@@ -1,5 +1,5 @@
 import { backoffMs, type Clock, errorCode, type Logger, raceSignal, type Random, sleep } from '@quorate/base'
-import { within } from '@quorate/base/internal'
+import { onlyOptions, within } from '@quorate/base/internal'
 import { errorMessage } from '@quorate/broker/internal'
 import { type Api, isOutcomeUnknown } from '@quorate/transport'
 import { ShardError, type ShardErrorCode } from '../errors.ts'
@@ -12,6 +12,14 @@ import type { Route, Routes, ShardName } from './routes.ts'
 export interface ShardCallOptions {
   /** Ends the wait. A write that has been sent may survive. */
   readonly signal?: AbortSignal | undefined
+}
+
+const callOptions = ['signal']
+
+/** A store's `idempotencyKey`, for example, would look as if it worked. @throws TypeError for any other option */
+export function signalOf(caller: string, options: ShardCallOptions | undefined): AbortSignal | undefined {
+  onlyOptions(caller, options, callOptions)
+  return options?.signal
 }
 
 export interface CallPorts {
@@ -181,8 +189,12 @@ export class Calls {
       signal?.throwIfAborted()
       const final = finalOf(cause)?.code
       // A server of another cluster, which has got the leader's address, may refuse the login or the request.
+      // One that is too old for the request has not said whether it still leads.
       const isStale =
-        final === undefined || final === 'SHARD_OUTCOME_UNKNOWN' || final === 'SHARD_NOT_AUTHORIZED'
+        final === undefined ||
+        final === 'SHARD_OUTCOME_UNKNOWN' ||
+        final === 'SHARD_NOT_AUTHORIZED' ||
+        isTooOld(cause)
       if (isStale && errorCode(cause) !== 'SHARD_BUSY') routes.forget(route)
       throw cause
     }
@@ -205,6 +217,10 @@ function mayHaveRun(cause: unknown): boolean {
   return !(cause instanceof ShardError) && isOutcomeUnknown(cause)
 }
 
+function isTooOld(cause: unknown): boolean {
+  return errorCode(cause) === 'RPC_UNSUPPORTED_VERSION'
+}
+
 function leadsToSameShard(a: Route, b: Route): boolean {
   return a.shard.topicId === b.shard.topicId && a.clusterChanges === b.clusterChanges
 }
@@ -219,6 +235,10 @@ function finalOf(cause: unknown): ShardError | undefined {
   const code = errorCode(cause) ?? ''
   if (code === 'SHARD_BUSY' || code === 'SHARD_UNAVAILABLE') return undefined
   if (cause instanceof ShardError) return cause
+  if (isTooOld(cause)) {
+    const message = `the leader is of an earlier release, and nothing was written; upgrade the servers first: ${errorMessage(cause)}`
+    return new ShardError('SHARD_INPUT_INVALID', message, { cause })
+  }
   const final = code.startsWith('SHARD_') ? (code as ShardErrorCode) : finalCodes[code]
   return final && new ShardError(final, errorMessage(cause), { cause })
 }

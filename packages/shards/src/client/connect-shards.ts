@@ -26,7 +26,7 @@ import { readApi, writeApi } from '../protocol/client-apis.ts'
 import { Connections } from '../protocol/connections.ts'
 import { portChecks } from '../server/options.ts'
 import { type BackupPorts, exportShard, importShard } from './backups.ts'
-import { Calls, type ShardCallOptions } from './calls.ts'
+import { Calls, type ShardCallOptions, signalOf } from './calls.ts'
 import { Routes, type ShardName } from './routes.ts'
 import { Servers } from './servers.ts'
 
@@ -58,7 +58,7 @@ export interface ConnectShardsOptions {
  *
  * Changes, queries and results may hold what a store's rows may: JSON's values, `undefined`, `bigint`, `Uint8Array`, `Date`, `Map` and `Set`.
  * Their objects and arrays are frozen. Each method may throw SHARD_NOT_FOUND, SHARD_NOT_AUTHORIZED, SHARD_UNAVAILABLE or SHARD_CLOSED, and nothing is then
- * written. It throws a TypeError for an invalid name.
+ * written. It throws a TypeError for an invalid name or an unknown option.
  */
 export interface ShardClient<
   Change = unknown,
@@ -67,7 +67,7 @@ export interface ShardClient<
   Answer = unknown,
 > extends AsyncDisposable {
   /**
-   * Applies a change of up to about 1 MiB once, and resolves with its result when every replica of the ISR has stored it.
+   * Applies a change of up to about 1 MiB and 100,000 elements once, and resolves with its result when every replica of the ISR has stored it.
    *
    * @throws SHARD_INPUT_INVALID, SHARD_INPUT_TOO_LARGE or SHARD_STORAGE_FAILED, and nothing is written; SHARD_OUTCOME_UNKNOWN or the
    *   signal's reason, and the write may survive; SHARD_RESULT_INVALID, and it is written
@@ -175,8 +175,9 @@ export function openClient(caller: string, options: ConnectShardsOptions): Opene
     kind: 'read' | 'write',
     shard: ShardName,
     input: unknown,
-    signal?: AbortSignal,
+    how: ShardCallOptions | undefined,
   ): Promise<unknown> => {
+    const signal = signalOf(kind, how)
     const name = checkedOptions(kind, nameCheck, shard)
     const isRepeatable = kind === 'read'
     const body = { bytes: packInput(input, inputBytes) }
@@ -187,17 +188,19 @@ export function openClient(caller: string, options: ConnectShardsOptions): Opene
     return unpackResult(response)
   }
   const client: ShardClient = {
-    write: (shard, change, how) => call('write', shard, change, how?.signal),
-    read: (shard, query, how) => call('read', shard, query, how?.signal),
-    async shardCount(topicName, { signal } = {}) {
+    write: (shard, change, how) => call('write', shard, change, how),
+    read: (shard, query, how) => call('read', shard, query, how),
+    async shardCount(topicName, how) {
+      const signal = signalOf('shardCount', how)
       const name = checkedOptions('shardCount', nameCheck, { topicName, partitionId: 0 })
       return calls.retry(signal, (deadlineMs) =>
         calls.until(deadlineMs, routes.count(name.topicName), signal),
       )
     },
-    export: (shard, how = {}) => exportShard(checkedOptions('export', nameCheck, shard), how, ports),
-    import: async (shard, source, how = {}) =>
-      importShard(checkedOptions('import', nameCheck, shard), source, how, ports),
+    export: (shard, how) =>
+      exportShard(checkedOptions('export', nameCheck, shard), signalOf('export', how), ports),
+    import: async (shard, source, how) =>
+      importShard(checkedOptions('import', nameCheck, shard), source, signalOf('import', how), ports),
     close,
     [Symbol.asyncDispose]: close,
   }

@@ -118,7 +118,7 @@ export class Servers {
     if (this.#isForeign(reply)) {
       for (const [id, known] of this.#leaders) if (known === address) this.#leaders.delete(id)
       this.#returnIfFirst(reply)
-      const message = `the server at ${address} belongs to another cluster, ${membership!.clusterId}`
+      const message = `the server at ${address} belongs to another cluster, ${membership!.clusterId}; if that cluster has replaced this client's, connect a new client`
       return { address, membership, error: new ShardError('SHARD_UNAVAILABLE', message) }
     }
     if (found !== undefined && membership === undefined) this.#warnOfRelease(address)

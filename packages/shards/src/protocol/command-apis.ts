@@ -20,22 +20,29 @@ const Attempt = z.enum(['first', 'repeat', 'settle'])
 export type Attempt = z.infer<typeof Attempt>
 
 /** All attempts of a call have the same `clientId`, `sequence` and `deadlineMs`. */
-export const executeApi = defineApi({
+const Execute = z.object({
+  ...call,
+  key: key.nullable(),
+  clientId: z.string().regex(/^[0-9a-f]{32}$/),
+  sequence: z.int().min(0),
+  deadlineMs: z.int().min(0),
+  attempt: Attempt,
+})
+
+/** From version 1, the key is null if the command names a shard's number. */
+export const executeApi = defineApi<z.infer<typeof Execute>, Uint8Array>({
   key: 1_106,
   name: 'ExecuteShard',
   versions: [
-    {
-      request: z.object({
-        ...call,
-        key,
-        clientId: z.string().regex(/^[0-9a-f]{32}$/),
-        sequence: z.int().min(0),
-        deadlineMs: z.int().min(0),
-        attempt: Attempt,
-      }),
-      response: Bytes,
-    },
+    { request: Execute.extend({ key }), response: Bytes },
+    { request: Execute, response: Bytes },
   ],
+})
+/** A client sends a command without a key in this form, so that it fails before it reaches a leader of 0.13. */
+export const executeByNumberApi = defineApi({
+  ...executeApi,
+  minVersion: 1,
+  versions: executeApi.versions.slice(1),
 })
 export type CommandRequest = RequestOf<typeof executeApi>
 

@@ -37,8 +37,9 @@ t.test('a client has the types of its definition', async (t) => {
   await client.close()
   // @ts-expect-error the input is required
   await t.rejects(client.execute.rename('ann'), { code: 'SHARD_CLOSED' })
-  // @ts-expect-error a command needs a key
-  await t.rejects(client.execute.rename({ shard: 0 }, { name: 'Ann' }), TypeError)
+  await t.rejects(client.execute.rename({ shard: 0 }, { name: 'Ann' }), { code: 'SHARD_CLOSED' })
+  // @ts-expect-error a shard's number needs braces
+  await t.rejects(client.execute.rename(0, { name: 'Ann' }), TypeError)
 })
 
 t.test('connectShards has one signature, so a wrapper of 0.12 compiles', async (t) => {
