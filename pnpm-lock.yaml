@@ -57,6 +57,9 @@ catalogs:
     buffer:
       specifier: ^6.0.3
       version: 6.0.3
+    classic-level:
+      specifier: 3.0.0
+      version: 3.0.0
     cli-progress:
       specifier: ^3.12.0
       version: 3.12.0
@@ -1074,6 +1077,9 @@ importers:
       '@quorate/transport-tcp':
         specifier: workspace:^
         version: link:../transport-tcp
+      classic-level:
+        specifier: 'catalog:'
+        version: 3.0.0
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.6

@@ -34,6 +34,8 @@ catalog:
   '@types/ws': ^8.18.1
   '@types/pg': ^8.23.1
   aws4fetch: ^1.0.20
+  # Exact, because the ranges of shards rely on how its binding reads a limit.
+  classic-level: 3.0.0
   cli-progress: ^3.12.0
   cli-table3: ^0.6.5
   commander: ^14.0.3

@@ -79,7 +79,7 @@ const libraries: Readonly<Record<string, readonly string[]>> = {
   'kafka-protocol': ['@node-rs/crc32', 'lz4-napi', 'snappy'],
   kafka: ['re2js', 'zod'],
   console: ['zod'],
-  shards: ['msgpackr', 'zod'],
+  shards: ['classic-level', 'msgpackr', 'zod'],
   sim: ['commander', 'msgpackr', 'zod'],
 }
 

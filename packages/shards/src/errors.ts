@@ -45,6 +45,17 @@ export class ShardError extends Error {
 /** The built-in storage declines a call, and has changed nothing. Unlike an error of a storage, it keeps its code. */
 export class Declined extends ShardError {}
 
+/** A command or a query has failed. */
+export class ProcedureError extends ShardError {
+  /** Its name. */
+  readonly command: string
+
+  constructor(command: string, code: ShardErrorCode, message: string, options?: ErrorOptions) {
+    super(code, message, options)
+    this.command = command
+  }
+}
+
 /** The form in which a {@link ShardError} reaches the caller of a handler. */
 export function refusalOf(
   { code, message }: Pick<ShardError, 'code' | 'message'>,

@@ -40,17 +40,14 @@ export class CheckedRows {
     return stored && this.#verified(key, stored)
   }
 
-  /** Yields up to `limit` rows, as they are at its first step. */
+  /** Yields up to `limit` rows, as they are at its first step. Only its end shows that it has skipped none. */
   async *pages(bounds: Bounds, reverse = false, limit = Infinity): AsyncGenerator<Row[]> {
     this.throwIfFailed()
-    const iterator = this.#database.iterator({ ...bounds, reverse })
+    const iterator = this.#database.iterator({ ...bounds, reverse, limit })
     try {
-      for (let left = limit; left > 0;) {
-        const page = await iterator
-          .nextv(Math.min(left, maxRowsInPage))
-          .catch((error: unknown) => this.#failWith(error))
+      for (;;) {
+        const page = await iterator.nextv(maxRowsInPage).catch((error: unknown) => this.#failWith(error))
         if (page.length === 0) return
-        left -= page.length
         yield page.map(([key, stored]) => [key, this.#verified(key, stored)])
       }
     } finally {

@@ -4,6 +4,7 @@ import { errorCode } from '@quorate/base'
 import { errorMessage } from '@quorate/broker/internal'
 import type { Finding, LogError } from '@quorate/log'
 import { diskSpaceOf, openAuditedLevel } from '@quorate/log/internal'
+import type { ClassicLevel } from 'classic-level'
 import { ShardError } from '../errors.ts'
 import type { Host } from '../server/extension.ts'
 import type { Bounds, Effect, Row } from './format.ts'
@@ -11,8 +12,8 @@ import type { Bounds, Effect, Row } from './format.ts'
 /** Keys are in the order of their UTF-8 bytes. It verifies nothing. */
 export interface Database {
   get(key: string): Uint8Array | undefined
-  /** It sees the database as it is now. An empty page is its end. */
-  iterator(range: Bounds & { readonly reverse: boolean }): {
+  /** It sees the database as it is now. An empty page is its end, and only that shows that no row was skipped. */
+  iterator(range: Bounds & { readonly reverse: boolean; readonly limit: number }): {
     nextv(maxRows: number): Promise<Row[]>
     close(): Promise<void>
   }
@@ -45,10 +46,13 @@ export async function openDatabase(root: string, { hasLabel, clock, report, fail
   const { level, write, release } = await openAuditedLevel(path, { tuning, clock, onFailure }).catch(
     (error: unknown) => Promise.reject(openError(root, error)),
   )
+  // On Node.js, `level` is `classic-level`.
+  const classic = level as unknown as ClassicLevel<string, Buffer>
   const space = diskSpaceOf(path)
   return {
     get: (key) => level.getSync<Buffer, Buffer>(Buffer.from(key), keyAsBytes),
-    iterator: (range) => level.iterator({ ...range, highWaterMarkBytes: pageBytes } as typeof range),
+    iterator: (range) =>
+      classic.iterator({ ...range, limit: nativeLimit(range.limit), highWaterMarkBytes: pageBytes }),
     write(lists) {
       const batch = level.batch()
       for (const effects of lists)
@@ -58,12 +62,19 @@ export async function openDatabase(root: string, { hasLabel, clock, report, fail
         }
       return write(batch)
     },
-    // On Node.js, `level` is `classic-level`.
-    compact: ({ gte, lt }) =>
-      (level as unknown as { compactRange(from: string, to: string): Promise<void> }).compactRange(gte, lt),
+    compact: ({ gte, lt }) => classic.compactRange(gte, lt),
     freeBytes: () => space.freeBytes(),
     close: release,
   }
+}
+
+/**
+ * LevelDB skips a file that it cannot read, and classic-level asks for that error only when its native iterator ends. abstract-level
+ * would stop at the limit just before that. The native iterator reads only the low 32 bits, so it alone reaches this one. The manifest
+ * pins the version of classic-level for that.
+ */
+function nativeLimit(limit: number): number {
+  return limit < 2 ** 31 ? 2 ** 32 + limit : Infinity
 }
 
 export function damaged(what: string, options?: ErrorOptions): ShardError {

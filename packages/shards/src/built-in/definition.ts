@@ -4,6 +4,7 @@ import { topicNameFault } from '@quorate/controller'
 import { strictSchema } from '@quorate/store/internal'
 import { z } from 'zod'
 import { maxNameLength } from '../protocol/command-apis.ts'
+import { withOwnDefaults } from './defaults.ts'
 import { checkValueSchema } from './values.ts'
 
 /** Values by a string key. Each shard has its own rows of each table. */
@@ -11,10 +12,14 @@ export interface ShardTable<Value extends z.ZodType = z.ZodType> {
   readonly kind: 'shard table'
   readonly name: string
   readonly value: Value
+  /** Which rows a call with a key can reach; see {@link shardTable}. */
+  readonly scope: 'key' | 'prefix' | 'shard'
 }
 
 /** Selects rows. Keys are in the order of their UTF-8 bytes. */
 export interface ShardRange {
+  /** Only the keys that begin with it. The bounds narrow it further. */
+  readonly prefix?: string | undefined
   readonly gt?: string | undefined
   readonly gte?: string | undefined
   readonly lt?: string | undefined
@@ -25,9 +30,12 @@ export interface ShardRange {
   readonly limit?: number | undefined
 }
 
-/** A table in a query. A key is a well-formed string of up to 1,024 bytes of UTF-8. Each value is a new copy. */
+/** A table in a query. A key is a well-formed string of up to 1,024 bytes of UTF-8. Each value is a new copy. A key or a bound outside the table's scope throws. */
 export interface ShardTableReader<Value extends z.ZodType = z.ZodType> {
-  /** @throws SHARD_VALUE_INVALID if the stored value does not fit the schema, or has a field that the schema lacks */
+  /**
+   * @throws SHARD_VALUE_INVALID if the stored value does not fit the schema, or has a field that the schema lacks;
+   *   SHARD_LIMIT_EXCEEDED once the values that the call has got exceed 32 MiB
+   */
   get(key: string): z.output<Value> | undefined
   /**
    * Resolves with the rows as they were at the call. A command or query that returns without awaiting it fails.
@@ -46,7 +54,7 @@ export interface ShardTableWriter<Value extends z.ZodType = z.ZodType> extends S
 
 /** Where a command or a query runs. */
 export interface ShardAt {
-  /** The key by which the client has routed the call. Reading it throws if a query has named a shard's number instead. */
+  /** The key by which the client has routed the call. Reading it throws if the call has named a shard's number instead. */
   readonly key: string
   /** From 0 to the definition's `shards`, less one. */
   readonly shard: number
@@ -83,23 +91,44 @@ export interface ShardDefinition<
   }
   readonly commands: Commands
   readonly queries: Queries
+  /** Those that its commands and queries use. */
+  readonly tables: readonly ShardTable[]
 }
 
 const maxShards = 100_000
+const scopes: readonly unknown[] = ['key', 'prefix', 'shard'] satisfies ShardTable['scope'][]
+const tableCheck = onlyFields({
+  scope: withDefault(
+    matching<ShardTable['scope']>("'key', 'prefix' or 'shard'", (given) => scopes.includes(given)),
+    'key',
+  ),
+})
 
 /**
  * Declares a table. Its values are checked when they are set and when they are read, and an unknown field is an error at any depth.
  *
- * @param name - up to 100 letters, digits, `_` and `-`. It is stored with each row, so a new name is a new, empty table
+ * @param name - up to 100 letters, digits, `_` and `-`. It is stored with each row, so a table cannot be renamed
  * @throws TypeError for a schema that could change a stored value: a transform, pipe, codec, `overwrite`, `trim`, `coerce` or `catch`
  */
-export function shardTable<Value extends z.ZodType>(name: string, value: Value): ShardTable<Value> {
+export function shardTable<Value extends z.ZodType>(
+  name: string,
+  value: Value,
+  options: {
+    /**
+     * Which rows a call with a key can reach. With `'key'`, it is the row of that key. With `'prefix'`, they begin with that key and a
+     * slash, and the key has no slash. With `'shard'`, they are all rows of the key's shard. Any other row fails the call, because another
+     * shard may have it. A call with a shard's number reads and deletes any row, and sets those that belong to that shard. @default 'key'
+     */
+    readonly scope?: ShardTable['scope']
+  } = {},
+): ShardTable<Value> {
   if (typeof name !== 'string' || !/^[\w-]{1,100}$/.test(name))
     throw new TypeError('shardTable: the name must have 1 to 100 letters, digits, _ and -')
   if (!isSchema(value))
     throw new TypeError(`shardTable: ${name} needs one schema of zod 4; wrap fields in z.object`)
   checkValueSchema(name, value)
-  return Object.freeze({ kind: 'shard table', name, value })
+  const { scope } = checkedOptions('shardTable', tableCheck, options)
+  return Object.freeze({ kind: 'shard table', name, value, scope })
 }
 
 /**
@@ -107,7 +136,7 @@ export function shardTable<Value extends z.ZodType>(name: string, value: Value):
  * is written. It may read the clock and random numbers. It can run more than once before it takes effect, so it must change nothing but
  * `tx`. Its shard waits for it, and so an asynchronous one fails after 1 s, apart from the time of its ranges.
  *
- * @param input - the schemas of its fields, or a `z.object`. An unknown field is refused
+ * @param input - the schemas of its fields, or a `z.object`. An unknown field is refused, and so is an input of over 100,000 elements
  * @throws TypeError
  */
 export function shardCommand<Uses extends Tables, Input extends Fields, Result>(
@@ -161,7 +190,8 @@ export function defineShards<
       if (key.length > maxNameLength || key === 'then')
         throw new TypeError(`defineShards: a ${kind} cannot be named ${key}`)
       for (const table of Object.values(given.uses)) {
-        if ((tables.get(table.name) ?? table).value !== table.value)
+        const first = tables.get(table.name) ?? table
+        if (first.value !== table.value || first.scope !== table.scope)
           throw new TypeError(`defineShards: two tables are named ${table.name}`)
         tables.set(table.name, table)
       }
@@ -174,6 +204,7 @@ export function defineShards<
     topic: Object.freeze({ name, numPartitions: shards, replicationFactor: 3, configs }),
     commands: checked(commands, 'command', 'shardCommand') as Commands,
     queries: checked(queries, 'query', 'shardQuery') as Queries,
+    tables: Object.freeze([...tables.values()]),
   })
 }
 
@@ -202,7 +233,8 @@ function procedure<Kind extends 'command' | 'query', Input, Result>(
     throw invalid('the second argument must be an object of schemas of zod 4, or a z.object')
   if (typeof run !== 'function') throw invalid('the third argument must be a function')
   // An older leader must refuse a new field, and not drop it.
-  const input = strictSchema(isSchema(fields) ? fields : z.object(fields)) as z.ZodType<unknown, Input>
+  const strict = strictSchema(isSchema(fields) ? fields : z.object(fields))
+  const input = withOwnDefaults(strict) as z.ZodType<unknown, Input>
   return Object.freeze({ kind: `shard ${kind}` as const, uses: { ...uses }, input, run })
 }
 

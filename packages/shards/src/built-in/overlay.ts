@@ -1,13 +1,25 @@
 import type { Bounds, Row } from './format.ts'
+import { afterKey, compareKeys, SortedKeys } from './key-order.ts'
 
 /** The stored rows of a replica. */
 export interface Source {
   get(row: string): Uint8Array | undefined
+  /** Only their end shows that no row was skipped. */
   pages(bounds: Bounds, reverse: boolean, limit: number): AsyncIterable<readonly Row[]>
+}
+
+/** The written keys, kept from the first range on, so that a range costs its rows and not all writes. */
+interface Index {
+  readonly puts: SortedKeys
+  readonly deletions: SortedKeys
+  /** For each key that is written later, the number of keys before its first write. */
+  readonly ordinals: Map<string, number>
 }
 
 /** What an effect takes beside its key and value, at most. */
 const framingBytes = 8
+/** A range reads up to this many further rows at first, in case deletions hide them. */
+const maxSpareRows = 1_000
 
 /** Writes in memory. A command's lie above its group's, and those above the stored rows. */
 export class Overlay {
@@ -16,10 +28,20 @@ export class Overlay {
   bytes = 0
   readonly #source: Source
   readonly #below: Overlay | undefined
+  #index: Index | undefined
 
   constructor(source: Source, below?: Overlay) {
     this.#source = source
     this.#below = below
+  }
+
+  /** Whether it only deletes rows, or makes the keys and values below it smaller in total. It reads the rows that it replaces. */
+  get freesSpace(): boolean {
+    if ([...this.effects.values()].every((value) => value === undefined)) return true
+    let growth = 0
+    for (const [row, value] of this.effects)
+      growth += sizeOf(row, value) - sizeOf(row, (this.#below ?? this.#source).get(row))
+    return growth < 0
   }
 
   get(row: string): Uint8Array | undefined {
@@ -29,6 +51,7 @@ export class Overlay {
 
   set(row: string, value: Uint8Array | undefined): void {
     const { effects } = this
+    if (this.#index !== undefined) this.#reindex(this.#index, row, value)
     this.bytes += effects.has(row) ? -(effects.get(row)?.length ?? 0) : Buffer.byteLength(row) + framingBytes
     this.bytes += value?.length ?? 0
     effects.set(row, value)
@@ -36,43 +59,94 @@ export class Overlay {
 
   clear(): void {
     this.effects.clear()
+    this.#index = undefined
     this.bytes = 0
   }
 
-  /** @param count - gets each row, and throws to stop */
+  /**
+   * Resolves with the rows as they are now. Only this overlay may be written meanwhile.
+   *
+   * @param count - gets each row, and throws to stop
+   */
   async range(bounds: Bounds, reverse: boolean, limit: number, count: (row: Row) => void): Promise<Row[]> {
-    const written = new Map(
-      [...(this.#below?.effects ?? []), ...this.effects].filter(
-        ([row]) => compareKeys(row, bounds.gte) >= 0 && compareKeys(row, bounds.lt) < 0,
-      ),
-    )
     const order = (a: string, b: string): number => (reverse ? compareKeys(b, a) : compareKeys(a, b))
     // The next one is last.
-    const puts = [...written].filter((one): one is [string, Uint8Array] => one[1] !== undefined)
-    puts.sort(([a], [b]) => order(b, a))
+    const puts = this.#firstPuts(bounds, reverse, limit).toSorted(([a], [b]) => order(b, a))
+    const isHidden = this.#writtenUntilNow()
     const rows: Row[] = []
     const add = (row: Row): void => {
       if (rows.length === limit) return
       count(row)
       rows.push(row)
     }
-    // Each write may hide one stored row.
-    for await (const page of this.#source.pages(bounds, reverse, limit + written.size)) {
-      for (const row of page) {
-        while (puts.length > 0 && order(puts.at(-1)![0], row[0]) < 0) add(puts.pop()!)
-        if (!written.has(row[0])) add(row)
+    let wanted = limit + Math.min(this.#deletionsIn(bounds), maxSpareRows)
+    for (let rest = bounds; rows.length < limit; wanted *= 2) {
+      let read = 0
+      let last = ''
+      for await (const page of this.#source.pages(rest, reverse, wanted)) {
+        read += page.length
+        for (const row of page) {
+          last = row[0]
+          while (puts.length > 0 && order(puts.at(-1)![0], last) <= 0) add(puts.pop()!)
+          if (!isHidden(last)) add(row)
+        }
       }
-      if (rows.length === limit) break
+      if (read < wanted) break
+      rest = reverse ? { ...rest, lt: last } : { ...rest, gte: afterKey(last) }
     }
     while (puts.length > 0) add(puts.pop()!)
     return rows
   }
+
+  /** They include the first `limit` of all that are visible here. */
+  #firstPuts(bounds: Bounds, reverse: boolean, limit: number): Row[] {
+    const firstOf = (overlay: Overlay | undefined, isVisible: (row: string) => boolean): string[] =>
+      overlay === undefined ? [] : overlay.#indexed().puts.first(bounds, reverse, limit, isVisible)
+    const keys = [...firstOf(this, () => true), ...firstOf(this.#below, (row) => !this.effects.has(row))]
+    return keys.map((row) => [row, this.get(row)!])
+  }
+
+  #deletionsIn(bounds: Bounds): number {
+    return (
+      this.#indexed().deletions.count(bounds) +
+      (this.#below === undefined ? 0 : this.#below.#deletionsIn(bounds))
+    )
+  }
+
+  /** @returns a test of keys that ignores later writes */
+  #writtenUntilNow(): (row: string) => boolean {
+    const { effects } = this
+    const { size } = effects
+    const { ordinals } = this.#indexed()
+    return (row) =>
+      (effects.has(row) && (ordinals.get(row) ?? -1) < size) || this.#below?.effects.has(row) === true
+  }
+
+  #indexed(): Index {
+    if (this.#index !== undefined) return this.#index
+    const { puts = [], deletions = [] } = Object.groupBy(this.effects.keys(), (row) =>
+      kindOf(this.effects.get(row)),
+    )
+    return (this.#index = {
+      puts: new SortedKeys(puts),
+      deletions: new SortedKeys(deletions),
+      ordinals: new Map(),
+    })
+  }
+
+  #reindex(index: Index, row: string, value: Uint8Array | undefined): void {
+    const before = this.effects.has(row) ? kindOf(this.effects.get(row)) : undefined
+    if (before === kindOf(value)) return
+    if (before === undefined) index.ordinals.set(row, this.effects.size)
+    else index[before].delete(row)
+    index[kindOf(value)].add(row)
+  }
 }
 
-/** The order of UTF-8 bytes, in which a surrogate pair follows U+FFFF. JavaScript's own order has it before U+E000. */
-export function compareKeys(a: string, b: string): number {
-  const length = Math.min(a.length, b.length)
-  let index = 0
-  while (index < length && a.charCodeAt(index) === b.charCodeAt(index)) index += 1
-  return index === length ? a.length - b.length : a.codePointAt(index)! - b.codePointAt(index)!
+function kindOf(value: Uint8Array | undefined): 'deletions' | 'puts' {
+  return value === undefined ? 'deletions' : 'puts'
+}
+
+function sizeOf(row: string, value: Uint8Array | undefined): number {
+  return value === undefined ? 0 : Buffer.byteLength(row) + value.length
 }

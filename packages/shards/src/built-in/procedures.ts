@@ -1,23 +1,27 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { within } from '@quorate/base/internal'
 import { errorMessage } from '@quorate/broker/internal'
 import { Refusal } from '@quorate/store'
-import { packValue, unpackValue, withRefusals } from '@quorate/store/internal'
-import { ShardError, type ShardErrorCode } from '../errors.ts'
+import { collectRefusalsIn, packValue, TooLargeError } from '@quorate/store/internal'
+import { ProcedureError, ShardError, type ShardErrorCode } from '../errors.ts'
 import type { QueryRequest } from '../protocol/command-apis.ts'
 import type { Host } from '../server/extension.ts'
+import { parsedInput } from '../server/inputs.ts'
 import type { ShardAt, ShardProcedure } from './definition.ts'
 import { type Outcome, outcomes } from './format.ts'
 import { TableView } from './table-view.ts'
 import type { Transaction } from './transaction.ts'
-import { parsed } from './values.ts'
 
 type Procedure = ShardProcedure<'command' | 'query'>
-type Ports = Pick<Host, 'clock' | 'metrics' | 'report'>
+type Ports = Pick<Host, 'clock' | 'limits' | 'metrics' | 'report'>
 
 /** An asynchronous command or query fails after this long, because it holds its shard. Its ranges have a limit in bytes instead. */
 const maxRunMs = 1_000
 const maxMessageLength = 1_000
 const late = Symbol('late')
+/** The refusals that a run has made, also after an `await`. */
+const madeRefusals = new AsyncLocalStorage<Refusal[]>()
+collectRefusalsIn(madeRefusals)
 /** Those of `tx`. Any other error of the application, such as one of another shard's client, says nothing about this call. */
 const keptCodes: ReadonlySet<string> = new Set<ShardErrorCode>([
   'SHARD_LIMIT_EXCEEDED',
@@ -41,9 +45,10 @@ export function runProcedure(
   const procedure = all[name]!
   let input: unknown
   try {
-    input = parsed(procedure.input, unpackValue(request.input))
+    input = parsedInput(`the input of ${name}`, procedure.input, request.input)
   } catch (error) {
-    return errorOutcome('SHARD_INPUT_INVALID', `the input of ${name} is invalid: ${errorMessage(error)}`)
+    const { code, message } = error as ShardError
+    return errorOutcome(code, message)
   }
   const fail = (error: unknown): Uint8Array => {
     if (transaction.state === 'open') transaction.state = 'failed'
@@ -52,22 +57,34 @@ export function runProcedure(
   }
   try {
     const tx: Record<string, TableView> = {}
-    for (const as in procedure.uses) tx[as] = new TableView(procedure.uses[as]!, transaction)
-    const { answer, refusals } = withRefusals(() => procedure.run(tx as never, input as never, atOf(request)))
+    for (const as in procedure.uses) tx[as] = new TableView(procedure.uses[as]!, transaction, request)
+    const refusals: Refusal[] = []
+    const answer = madeRefusals.run(refusals, () => procedure.run(tx as never, input as never, atOf(request)))
     const end = (result: unknown): Uint8Array => {
       transaction.state = 'returned'
       if (transaction.pendingRanges > 0) throw new Error('it has returned without awaiting a range')
       const lost = refusals.find((refusal) => refusal !== result)
       if (lost !== undefined)
         throw new Error(`refuse('${lost.code}') was called, and its refusal not returned`)
-      if (!(result instanceof Refusal)) return packValue([outcomes.result, result] satisfies Outcome)
+      if (!(result instanceof Refusal)) return packOutcome([outcomes.result, result], ports)
       transaction.overlay.clear()
-      return packValue([outcomes.refusal, result.code as string, result.details] satisfies Outcome)
+      return packOutcome([outcomes.refusal, result.code as string, result.details], ports)
     }
     return isThenable(answer) ? inTime(answer, transaction, ports).then(end).catch(fail) : end(answer)
   } catch (error) {
     return fail(error)
   }
+}
+
+/** @throws SHARD_LIMIT_EXCEEDED */
+function packOutcome(outcome: Outcome, { limits: { resultBytes } }: Ports): Uint8Array {
+  try {
+    const bytes = packValue(outcome, resultBytes)
+    if (bytes.length <= resultBytes) return bytes
+  } catch (error) {
+    if (!(error instanceof TooLargeError)) throw error
+  }
+  throw new ShardError('SHARD_LIMIT_EXCEEDED', `its result has more than ${resultBytes} bytes`)
 }
 
 /** A range is slow among many deleted rows, or while another shard blocks the process. Neither is a fault of this call. */
@@ -90,7 +107,7 @@ export function failure(name: string, cause: unknown, { metrics, report }: Ports
   const code = cause instanceof ShardError && keptCodes.has(cause.code) ? cause.code : 'SHARD_COMMAND_FAILED'
   const message = `${name} has failed, and nothing was written: ${errorMessage(cause)}`
   metrics.add('shard_command_errors', 1)
-  report(new ShardError(code, message.slice(0, maxMessageLength), { cause }))
+  report(new ProcedureError(name, code, message.slice(0, maxMessageLength), { cause }))
   return errorOutcome(code, message)
 }
 

@@ -31,7 +31,7 @@ export interface ServeDefinitionOptions<D extends Controller = Controller> exten
   /** The directory for this server's data, label and lock. It is created if it is missing. */
   readonly path: string
   /**
-   * The disk's reserve. Below it, this server's replicas leave their ISRs, or commands that put fail with SHARD_DISK_FULL. LevelDB's
+   * The disk's reserve. Below it, this server's replicas leave their ISRs, or commands that free no space fail with SHARD_DISK_FULL. LevelDB's
    * compactions need about 100 MiB of it. 0 disables the check. @default 256 MiB
    */
   readonly minFreeBytes?: number
@@ -52,7 +52,8 @@ const refused = z.never({ error: 'the server has a definition; use connectDefini
 /**
  * Starts a server for a definition, which keeps its replicas in a LevelDB under `path`. It verifies every file first, and then registers
  * in the background; `broker.ready()` waits for that. After a failed write or a damaged read it hands over its shards, and resolves
- * `broker.failed`; exit then, and start it again.
+ * `broker.failed`; exit then, and start it again. It refuses a definition that would hide or change its rows: one with another number of
+ * shards, a renamed table, or another default for a field that rows lack.
  *
  * @throws TypeError for invalid options; SHARD_LOCKED, SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED, SHARD_REVISION_UNSUPPORTED,
  *   BROKER_STORAGE_MISMATCH, TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID
@@ -101,8 +102,7 @@ export function withDefinition<D extends Controller>(
       await rows.close()
     }
     try {
-      const { name, numPartitions: shards } = definition.topic
-      await storage.start({ rows, cleaner, name, shards, checkRoomForCopy: () => room.checkForCopy() })
+      await storage.start(definition, { rows, cleaner, checkRoomForCopy: () => room.checkForCopy() })
       await room.watch()
     } catch (error) {
       await close()

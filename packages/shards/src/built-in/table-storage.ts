@@ -2,7 +2,9 @@ import type { PartitionName } from '@quorate/broker/internal'
 import { ShardError } from '../errors.ts'
 import { keyOf } from '../format/keys.ts'
 import type { ShardStorage } from '../storage.ts'
+import type { ShardDefinition } from './definition.ts'
 import { below } from './format.ts'
+import { checkRedeployment } from './redeployment.ts'
 import { type TablePorts, TableReplica } from './table-replica.ts'
 
 const format = 'Quorate shard tables 1'
@@ -10,7 +12,7 @@ const format = 'Quorate shard tables 1'
 /**
  * The replicas of one server, in one database.
  *
- *     format      replica/KEY -> generation      version/KEY -> version      unused/GENERATION      GENERATION/ROW -> value
+ *     format      tables      replica/KEY -> generation      version/KEY -> version      unused/GENERATION      GENERATION/ROW -> value
  */
 export class TableStorage implements ShardStorage {
   readonly #replicas = new Map<string, TableReplica>()
@@ -18,15 +20,20 @@ export class TableStorage implements ShardStorage {
   #lastGeneration = 0
 
   /** The server starts it once it has locked the disk. @throws SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED */
-  async start(ports: Omit<TablePorts, 'newGeneration'>): Promise<void> {
+  async start(
+    definition: ShardDefinition,
+    ports: Pick<TablePorts, 'checkRoomForCopy' | 'cleaner' | 'rows'>,
+  ): Promise<void> {
+    const { name, numPartitions: shards } = definition.topic
     // A generation begins with a digit, and so with no other key's prefix.
     const newGeneration = (): string => String(++this.#lastGeneration)
-    this.#ports = { ...ports, newGeneration }
+    this.#ports = { ...ports, name, shards, newGeneration }
     await this.#checkFormat()
     const used = [...(await this.#textsBelow('replica')).values()]
+    await checkRedeployment(ports.rows, used, definition)
     const unused = [...(await this.#textsBelow('unused')).keys()]
-    for (const name of [...used, ...unused])
-      this.#lastGeneration = Math.max(this.#lastGeneration, Number(name))
+    for (const generation of [...used, ...unused])
+      this.#lastGeneration = Math.max(this.#lastGeneration, Number(generation))
     for (const generation of used) ports.cleaner.hasDeletions(generation)
     for (const generation of unused) ports.cleaner.discard(generation)
   }

@@ -2,13 +2,14 @@ import { checkedOptions, flag, matching, onlyFields, optional, withDefault } fro
 import { ShardError } from '../errors.ts'
 import { maxKeyBytes } from '../protocol/command-apis.ts'
 import type { ShardRange, ShardTable, ShardTableWriter } from './definition.ts'
-import { below } from './format.ts'
-import { compareKeys } from './overlay.ts'
+import { afterKey, afterPrefix, compareKeys } from './key-order.ts'
+import { checkPlace, checkReach, prefixOf, type Routing } from './scope.ts'
 import type { Transaction } from './transaction.ts'
 import { decodeValue, encodeValue } from './values.ts'
 
 const bound = optional(matching<string>('a well-formed string', isWellFormed))
 const rangeCheck = onlyFields({
+  prefix: bound,
   gt: bound,
   gte: bound,
   lt: bound,
@@ -27,10 +28,12 @@ const rangeCheck = onlyFields({
 export class TableView implements ShardTableWriter {
   readonly #table: ShardTable
   readonly #transaction: Transaction
+  readonly #routing: Routing
 
-  constructor(table: ShardTable, transaction: Transaction) {
+  constructor(table: ShardTable, transaction: Transaction, routing: Routing) {
     this.#table = table
     this.#transaction = transaction
+    this.#routing = routing
   }
 
   get(key: string): unknown {
@@ -40,9 +43,11 @@ export class TableView implements ShardTableWriter {
   }
 
   set(key: string, value: unknown): void {
+    if (!this.#transaction.takesWrite()) return
     const { name, value: schema } = this.#table
-    if (this.#transaction.takesWrite())
-      this.#transaction.write(this.#rowOf(key), encodeValue(name, key, schema, value))
+    const row = this.#rowOf(key)
+    checkPlace(this.#table, this.#routing, key)
+    this.#transaction.write(row, encodeValue(name, key, schema, value, this.#transaction.maxBytes))
   }
 
   delete(key: string): void {
@@ -55,25 +60,27 @@ export class TableView implements ShardTableWriter {
 
   async #range(range: ShardRange): Promise<[string, unknown][]> {
     const { name, value: schema } = this.#table
-    const { gt, gte, lt, lte, reverse, limit } = checkedOptions('range', rangeCheck, range)
-    const all = below(name)
+    const given = checkedOptions('range', rangeCheck, range)
+    const { gt, gte, lt, lte, reverse, limit } = given
+    const root = `${name}/`
+    const prefix = root + prefixOf(this.#table, this.#routing, given)
     const rowsOf = (exact: string | undefined, before: string | undefined): string[] => [
-      ...(exact === undefined ? [] : [all.gte + exact]),
-      // No key lies between a key and that key with a zero byte.
-      ...(before === undefined ? [] : [`${all.gte}${before}\0`]),
+      ...(exact === undefined ? [] : [root + exact]),
+      ...(before === undefined ? [] : [afterKey(root + before)]),
     ]
     const bounds = {
-      gte: [all.gte, ...rowsOf(gte, gt)].toSorted(compareKeys).at(-1)!,
-      lt: [all.lt, ...rowsOf(lt, lte)].toSorted(compareKeys)[0]!,
+      gte: [prefix, ...rowsOf(gte, gt)].toSorted(compareKeys).at(-1)!,
+      lt: [afterPrefix(prefix), ...rowsOf(lt, lte)].toSorted(compareKeys)[0]!,
     }
     return (await this.#transaction.rows(bounds, reverse, limit)).map(([row, bytes]) => {
-      const key = row.slice(all.gte.length)
+      const key = row.slice(root.length)
       return [key, decodeValue(name, key, schema, bytes)]
     })
   }
 
   #rowOf(key: string): string {
     checkKey(key, `a key of ${this.#table.name}`)
+    checkReach(this.#table, this.#routing, key)
     return `${this.#table.name}/${key}`
   }
 }

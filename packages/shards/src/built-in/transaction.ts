@@ -1,10 +1,12 @@
-import { ShardError } from '../errors.ts'
+import { ProcedureError, ShardError } from '../errors.ts'
 import type { Host } from '../server/extension.ts'
 import type { Bounds, Row } from './format.ts'
 import type { Overlay } from './overlay.ts'
 
 /** For all ranges of a call, which holds its shard while it reads them. */
 const maxRangeBytes = 4 * 1_048_576
+/** For all `get`s of a call, whose values may stay in memory until it has built its result. */
+const maxGetBytes = 32 * 1_048_576
 /** These bound the numbers of ranges and of rows. */
 const rangeOverheadBytes = 1_024
 const rowOverheadBytes = 64
@@ -20,14 +22,15 @@ export class Transaction {
   state: 'failed' | 'open' | 'returned' | 'timed out' = 'open'
   pendingRanges = 0
   readonly overlay: Overlay
+  /** Of its writes; zero for a query. */
+  readonly maxBytes: number
   readonly #name: string
-  readonly #maxBytes: number
   readonly #ports: Pick<Host, 'clock' | 'metrics' | 'report'>
   #rangeBytes = 0
+  #getBytes = 0
   #endedRangeMs = 0
   #pendingSinceMs = 0
 
-  /** @param maxBytes - of its writes; zero for a query */
   constructor(
     name: string,
     overlay: Overlay,
@@ -36,7 +39,7 @@ export class Transaction {
   ) {
     this.#name = name
     this.overlay = overlay
-    this.#maxBytes = maxBytes
+    this.maxBytes = maxBytes
     this.#ports = ports
   }
 
@@ -45,22 +48,27 @@ export class Transaction {
     return this.#endedRangeMs + (this.pendingRanges > 0 ? this.#ports.clock.now() - this.#pendingSinceMs : 0)
   }
 
+  /** @throws SHARD_LIMIT_EXCEEDED */
   get(row: string): Uint8Array | undefined {
     this.#throwIfTimedOut()
-    return this.overlay.get(row)
+    const value = this.overlay.get(row)
+    if (this.state !== 'open' || (this.#getBytes += value?.length ?? 0) <= maxGetBytes) return value
+    const message = `the rows that it gets have more than ${maxGetBytes} bytes; split it into several calls`
+    throw new ShardError('SHARD_LIMIT_EXCEEDED', message)
   }
 
   /** Ask before the row is validated, which can throw too. */
   takesWrite(): boolean {
     this.#throwIfTimedOut()
     if (this.state === 'returned') this.#reportLate()
-    return this.state === 'open'
+    if (this.state !== 'open') return false
+    if (this.maxBytes === 0) throw new TypeError('a query cannot write; declare it with shardCommand')
+    return true
   }
 
   write(row: string, value: Uint8Array | undefined): void {
-    if (this.#maxBytes === 0) throw new TypeError('a query cannot write; declare it with shardCommand')
     this.overlay.set(row, value)
-    if (this.overlay.bytes > this.#maxBytes) throw tooLarge(this.#maxBytes)
+    if (this.overlay.bytes > this.maxBytes) throw tooLarge(this.maxBytes)
   }
 
   /** Runs `read`, which calls {@link rows} once. */
@@ -103,7 +111,7 @@ export class Transaction {
   #reportLate(): void {
     const message = `${this.#name} uses tx after it has returned, which has no effect; await each promise`
     this.#ports.metrics.add('shard_command_errors', 1)
-    this.#ports.report(new ShardError('SHARD_COMMAND_FAILED', message))
+    this.#ports.report(new ProcedureError(this.#name, 'SHARD_COMMAND_FAILED', message))
   }
 }
 

@@ -1,20 +1,23 @@
 /** Between a table's schema and its stored values. A value passes its schema on every read, so no schema may transform it. */
+import { isDeepStrictEqual } from 'node:util'
 import { errorMessage } from '@quorate/broker/internal'
 import {
   copySchema,
   defOf,
   eachNested,
-  isConstantDefault,
   isConversion,
   mappedChildren,
   memoized,
   packValue,
   type Schema,
+  TooLargeError,
   unpackValue,
 } from '@quorate/store/internal'
 import { z } from 'zod'
 import { ShardError } from '../errors.ts'
-import { safeParse } from '../server/inputs.ts'
+import { parsed, safeParse } from '../server/inputs.ts'
+import { defaultOf, hasConstantDefault } from './defaults.ts'
+import { tooLarge } from './transaction.ts'
 
 type Variant = (schema: Schema) => Schema
 
@@ -24,7 +27,7 @@ function variant(keepsDefault: (schema: Schema) => boolean): Variant {
     const def = defOf(schema)
     if (def.type === 'default' || def.type === 'prefault') {
       const inner = map(def.innerType)
-      const filled = keepsDefault(schema) ? z.prefault(inner as z.ZodType, () => def.defaultValue) : inner
+      const filled = keepsDefault(schema) ? z.prefault(inner as z.ZodType, () => defaultOf(schema)) : inner
       return copySchema(filled, { checks: [...(defOf(filled).checks ?? []), ...(def.checks ?? [])] })
     }
     const changes = mappedChildren(schema, map)
@@ -48,10 +51,29 @@ function refusingProto(schema: Schema): Schema {
   return schema
 }
 
-const constants = new WeakSet<Schema>()
+/** The definition states these itself. */
+const ownFormats: ReadonlySet<unknown> = new Set(['regex', 'starts_with', 'ends_with', 'includes'])
+
+/** zod defines what a URL or an address is, and tightens that in minor releases. A stored row must stay readable. */
+const withoutNamedFormats: Variant = memoized((schema) => {
+  const def = defOf(schema)
+  const isNamed = (check: object): boolean => 'format' in check && !ownFormats.has(check.format)
+  if (def.type === 'string')
+    return copySchema(z.string(), { checks: def.checks?.filter((check) => !isNamed(check._zod.def)) })
+  const changes = mappedChildren(schema, withoutNamedFormats)
+  if (def.type === 'template_literal')
+    changes['parts'] = def.parts.map((part) =>
+      typeof part === 'object' && part !== null ? withoutNamedFormats(part) : part,
+    )
+  // The formats may be what tells the options of a `z.xor` apart, or selects the keys that a loose record checks.
+  if (def.type === 'union' && !('discriminator' in def))
+    return copySchema(z.union(changes['options'] as Schema[]), { checks: def.checks })
+  if (def.type === 'record' && def.mode === 'loose') delete changes['keyType']
+  return Object.keys(changes).length === 0 ? schema : copySchema(schema, changes)
+})
+
 const writing = variant(() => true)
-/** A computed default would give an old row another value on each read. */
-const reading = variant((schema) => constants.has(schema))
+const reading = variant(hasConstantDefault)
 
 /** @throws TypeError */
 export function checkValueSchema(table: string, root: Schema): void {
@@ -61,12 +83,13 @@ export function checkValueSchema(table: string, root: Schema): void {
     const overwrites = def.checks?.some((one) => one._zod.def.check === 'overwrite') === true
     if (isConversion(schema) || overwrites || def.type === 'catch' || ('coerce' in def && def.coerce))
       throw new Error("it converts values, which belongs into a command's input")
-    if (def.type !== 'default') return
-    if (isConstantDefault(() => def.defaultValue)) constants.add(schema)
   }
   const checkDefault = (schema: Schema): void => {
-    if (constants.has(schema) && !safeParse(writing(schema) as z.ZodType, undefined).success)
+    if (!hasConstantDefault(schema)) return
+    if (!safeParse(writing(schema), undefined).success)
       throw new Error('a default does not fit its own schema')
+    // A server records it.
+    packValue(defaultOf(schema))
   }
   try {
     for (const visit of [check, checkDefault]) {
@@ -80,11 +103,18 @@ export function checkValueSchema(table: string, root: Schema): void {
   }
 }
 
-/** @throws SHARD_VALUE_INVALID */
-export function encodeValue(table: string, key: string, schema: Schema, value: unknown): Uint8Array {
+/** @throws SHARD_VALUE_INVALID; SHARD_LIMIT_EXCEEDED for a value that is far larger than `maxBytes` */
+export function encodeValue(
+  table: string,
+  key: string,
+  schema: Schema,
+  value: unknown,
+  maxBytes = Infinity,
+): Uint8Array {
   try {
-    return packValue(parsed(writing(schema), value))
+    return packValue(parsed(writing(schema), value), maxBytes)
   } catch (cause) {
+    if (cause instanceof TooLargeError) throw tooLarge(maxBytes)
     throw invalid(`the new value of ${JSON.stringify(key)} in ${table}`, cause)
   }
 }
@@ -92,17 +122,33 @@ export function encodeValue(table: string, key: string, schema: Schema, value: u
 /** @throws SHARD_VALUE_INVALID */
 export function decodeValue(table: string, key: string, schema: Schema, bytes: Uint8Array): unknown {
   try {
-    return parsed(reading(schema), unpackValue(bytes))
+    return read(reading, schema, unpackValue(bytes))
   } catch (cause) {
     throw invalid(`the stored value of ${JSON.stringify(key)} in ${table}`, cause)
   }
 }
 
-/** @throws an Error that lists the issues */
-export function parsed(schema: Schema, value: unknown): unknown {
-  const result = safeParse(schema as z.ZodType, value)
-  if (result.success) return result.data
-  throw new Error(z.prettifyError(result.error))
+/** @returns whether a read of a stored value fills in one of these defaults */
+export function fillsAnyOf(schema: Schema, defaults: ReadonlySet<Schema>): (bytes: Uint8Array) => boolean {
+  const without = variant((nested) => hasConstantDefault(nested) && !defaults.has(nested))
+  // A value that fails under both variants fails each call that reads it, so it is no silent change.
+  const outcomeOf = (kind: Variant, value: unknown): unknown[] => {
+    try {
+      return [read(kind, schema, value)]
+    } catch {
+      return []
+    }
+  }
+  return (bytes) => {
+    const value = unpackValue(bytes)
+    return !isDeepStrictEqual(outcomeOf(reading, value), outcomeOf(without, value))
+  }
+}
+
+/** The named formats go first, because they can choose among the options of a union. */
+function read(kind: Variant, schema: Schema, value: unknown): unknown {
+  const result = safeParse(kind(schema), value)
+  return result.success ? result.data : parsed(withoutNamedFormats(kind(schema)), value)
 }
 
 function invalid(what: string, cause: unknown): ShardError {

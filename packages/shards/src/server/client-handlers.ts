@@ -16,7 +16,7 @@ import {
   writeApi,
 } from '../protocol/client-apis.ts'
 import { storageFailed } from '../replica/storage-calls.ts'
-import { parsedInput } from './inputs.ts'
+import { repackedInput } from './inputs.ts'
 import type { LocalShards } from './local-shards.ts'
 import { locateHandler, type LocatePorts } from './locate.ts'
 
@@ -52,13 +52,13 @@ export function clientHandlers(ports: ClientPorts): HandledApi[] {
     locateHandler(ports),
     clientHandler(ports, writeApi, outcomeUnknown, (request, context) =>
       ledShard(request, ports).write(
-        parsedInput('change', change, request.bytes, limits),
+        repackedInput('change', change, request.bytes, limits),
         new RpcCaller(context, request.bytes.length),
       ),
     ),
     clientHandler(ports, readApi, unavailable, (request, context) =>
       ledShard(request, ports).read(
-        parsedInput('query', query, request.bytes, limits),
+        repackedInput('query', query, request.bytes, limits),
         new RpcCaller(context, request.bytes.length),
       ),
     ),

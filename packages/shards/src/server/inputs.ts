@@ -1,15 +1,21 @@
-import { isInstance } from '@quorate/base'
 import { errorMessage } from '@quorate/broker/internal'
-import { packValue, unpackValue } from '@quorate/store/internal'
+import { elementsIn, packValue, type Schema, unpackValue } from '@quorate/store/internal'
 import { z } from 'zod'
 import { ShardError } from '../errors.ts'
 import type { Limits } from '../limits.ts'
+
+/** zod can make several issues of each element, which take a thousand times its bytes. */
+const maxInputElements = 100_000
+const maxIssues = 10
+const maxIssuesLength = 1_000
+/** zod has this option for its `validate`, and does not declare it. With it, a container stops at an item of another type. */
+const stopsEarly = { abortEarly: true } as z.core.ParseContext<z.core.$ZodIssue>
 
 /**
  * @returns the schema's output, serialized. Defaults and transforms therefore run only here
  * @throws SHARD_INPUT_INVALID, SHARD_INPUT_TOO_LARGE
  */
-export function parsedInput(
+export function repackedInput(
   kind: 'change' | 'query',
   schema: z.ZodType,
   input: Uint8Array,
@@ -22,29 +28,51 @@ export function parsedInput(
       `the ${kind} has ${bytes.length} bytes, and the limit is ${inputBytes}`,
     )
   }
-  checkSize(input)
+  const value = parsedInput(`the ${kind}`, schema, checkSize(input))
   let output: Uint8Array
   try {
-    const result = safeParse(schema, unpackValue(input))
-    if (!result.success) throw new Error(z.prettifyError(result.error).slice(0, 1_000))
-    output = packValue(result.data)
+    output = packValue(value)
   } catch (cause) {
-    throw new ShardError('SHARD_INPUT_INVALID', `the ${kind} is invalid: ${errorMessage(cause)}`, { cause })
+    throw invalid(`the ${kind}`, cause)
   }
   return checkSize(output)
 }
 
-/** The schema's own `safeParse` drops the promise of an asynchronous refinement, whose rejection would then end the process. */
-export function safeParse(schema: z.ZodType, value: unknown): z.ZodSafeParseResult<unknown> {
-  // The option needs only `safeParse`, which a schema of zod 3 has too.
-  if (!('_zod' in schema)) return (schema as z.ZodType).safeParse(value)
-  const result = schema._zod.run({ value, issues: [] }, {})
-  if (isInstance(result, Promise)) {
-    // The caller gets an error whatever its outcome.
-    result.catch(() => undefined)
-    throw new Error('its schema must be synchronous')
+/** Reads what a client has sent. @throws only SHARD_INPUT_INVALID and SHARD_INPUT_TOO_LARGE */
+export function parsedInput(what: string, schema: Schema, input: Uint8Array): unknown {
+  let elements: number
+  try {
+    // Each element takes a byte.
+    elements = input.length > maxInputElements ? elementsIn(input) : 0
+    if (elements <= maxInputElements) return parsed(schema, unpackValue(input))
+  } catch (cause) {
+    throw invalid(what, cause)
   }
-  if (result.issues.length === 0) return { success: true, data: result.value }
-  const issues = result.issues.map((issue) => z.core.util.finalizeIssue(issue, undefined, z.config()))
-  return { success: false, error: new z.ZodError(issues) }
+  const message = `${what} has ${elements} elements, and the limit is ${maxInputElements}; send them as bytes, or split the call`
+  throw new ShardError('SHARD_INPUT_TOO_LARGE', message)
+}
+
+/** @throws an Error that lists the first issues, or the error of a refinement */
+export function parsed(schema: Schema, value: unknown): unknown {
+  const result = safeParse(schema, value)
+  if (result.success) return result.data
+  throw new Error(
+    z.prettifyError({ issues: result.error.issues.slice(0, maxIssues) }).slice(0, maxIssuesLength),
+  )
+}
+
+/** @throws if the schema is asynchronous, or a refinement throws */
+export function safeParse(schema: Schema, value: unknown): z.ZodSafeParseResult<unknown> {
+  try {
+    return (schema as z.ZodType).safeParse(value, stopsEarly)
+  } catch (cause) {
+    // zod's message advises `parseAsync`.
+    throw cause instanceof z.core.$ZodAsyncError
+      ? new Error('its schema must be synchronous', { cause })
+      : cause
+  }
+}
+
+function invalid(what: string, cause: unknown): ShardError {
+  return new ShardError('SHARD_INPUT_INVALID', `${what} is invalid: ${errorMessage(cause)}`, { cause })
 }

@@ -1,19 +1,27 @@
 import { type Clock, guardedMetrics, type Logger } from '@quorate/base'
-import type { ShardError } from '../errors.ts'
+import { ProcedureError, type ShardError } from '../errors.ts'
 import type { ShardMetrics } from '../metrics.ts'
 
 const reportIntervalMs = 60_000
 
-/** Logs each code at most once a minute, because every request to a bad disk fails. `repeated` counts the errors in between. */
+/**
+ * Logs each code at most once a minute, because every request to a bad disk fails. `repeated` counts the errors in between. Each
+ * command and query of the definition has its own limit, so that one hides no other.
+ */
 export function errorReporter(logger: Logger, clock: Clock): (error: ShardError) => void {
   const last = new Map<string, { readonly atMs: number; repeated: number }>()
   return (err) => {
     const { code, message } = err
-    const before = last.get(code)
+    const command = err instanceof ProcedureError ? err.command : undefined
+    const kind = `${code} ${command ?? ''}`
+    const before = last.get(kind)
     if (before !== undefined && clock.now() - before.atMs < reportIntervalMs)
       return void (before.repeated += 1)
-    last.set(code, { atMs: clock.now(), repeated: 0 })
-    logger.warn({ code, err, repeated: before?.repeated ?? 0 }, message)
+    last.set(kind, { atMs: clock.now(), repeated: 0 })
+    logger.warn(
+      { code, ...(command !== undefined && { command }), err, repeated: before?.repeated ?? 0 },
+      message,
+    )
   }
 }
 

@@ -60,11 +60,14 @@ t.test('a command that fails in any way writes nothing, and the others of its gr
       () => Promise.reject(new ShardError('SHARD_OUTCOME_UNKNOWN', 'of another call')),
     ],
     ['SHARD_COMMAND_FAILED', () => void refuse('forgotten')],
+    ['SHARD_COMMAND_FAILED', (tx) => tx.counts.range({ limit: 1 }).then(() => void refuse('forgotten'))],
+    ['late', (tx) => tx.counts.range({ limit: 1 }).then(() => refuse('late'))],
+    ['SHARD_COMMAND_FAILED', () => Promise.reject(Object.create(null))],
     ['SHARD_COMMAND_FAILED', () => new URL('a:b')],
     ['SHARD_COMMAND_FAILED', () => sleep(1_500)],
     ['SHARD_COMMAND_FAILED', (tx) => tx.counts.get(1 as never)],
     ['SHARD_COMMAND_FAILED', (tx) => tx.counts.get('\uD800')],
-    ['SHARD_COMMAND_FAILED', (tx) => tx.counts.range({ prefix: 'a' } as never)],
+    ['SHARD_COMMAND_FAILED', (tx) => tx.counts.range({ start: 'a' } as never)],
     ['SHARD_VALUE_INVALID', (tx) => tx.counts.set('a', 1.5)],
     ['SHARD_LIMIT_EXCEEDED', (tx) => tx.counts.get('ü'.repeat(513))],
     ['SHARD_LIMIT_EXCEEDED', (tx) => tx.texts.set('a', 'x'.repeat(1_048_576))],
@@ -80,7 +83,7 @@ t.test('a command that fails in any way writes nothing, and the others of its gr
     failures.map(([code]) => code),
   )
   t.strictSame([others, await client.read.count('failed')], [{ ok: failures.length }, 0])
-  t.equal(service.metrics.get('shard_command_errors'), failures.length - 1)
+  t.equal(service.metrics.get('shard_command_errors'), failures.length - 2)
   t.match(
     service.warnings.find(({ code }) => code === 'SHARD_COMMAND_FAILED'),
     { err: { cause: { message: 'mine' } } },
@@ -223,7 +226,7 @@ t.test('invalid inputs and keys are refused', async (t) => {
   t.equal(await codeOf(client.execute.add('x'.repeat(1_025))), 'SHARD_LIMIT_EXCEEDED')
   const mistakes = [
     client.execute.add({ by: 1 } as never),
-    client.execute.add({ shard: 0 } as never),
+    client.execute.add({ shard: 1 }),
     client.read.count(0 as never),
     client.read.count({ shard: 1 }),
     client.import(-1, []),
@@ -243,9 +246,15 @@ t.test('an input is transformed once', async (t) => {
 t.test('a mistake in a definition or in the options is a TypeError', async (t) => {
   const base = { name: 'marks', shards: 1 }
   const twin = shardCommand({ other: shardTable('counts', z.string()) }, {}, () => 1)
+  const narrow = shardCommand({ other: shardTable('counts', counts.value) }, {}, () => 1)
   const mistakes: [() => unknown, RegExp][] = [
     [() => shardTable('a/b', z.int()), /letters/],
     [() => shardTable('a', { n: z.int() } as never), /z\.object/],
+    [
+      () => shardTable('a', z.int(), { scope: 'bucket' } as never),
+      /scope must be 'key', 'prefix' or 'shard'/,
+    ],
+    [() => shardTable('a', z.int(), { scopes: 'key' } as never), /scopes/],
     [() => shardCommand(counts as never, {}, () => 1), /first argument/],
     [() => shardQuery({}, { n: 1 } as never, () => 1), /second argument/],
     [() => shardQuery({}, {}, undefined as never), /third argument/],
@@ -254,6 +263,7 @@ t.test('a mistake in a definition or in the options is a TypeError', async (t) =
     [() => defineShards({ ...base, tables: {} } as never), /tables/],
     [() => defineShards({ ...base, queries: commands as never }), /shardQuery/],
     [() => defineShards({ ...base, commands: { ...commands, twin } }), /two tables/],
+    [() => defineShards({ ...base, commands: { ...commands, narrow } }), /two tables/],
     [() => connectDefinition(counters, undefined as never), /connectDefinition/],
     [() => connectDefinition(base as never, { servers: ['unused:1'] }), /defineShards/],
     [() => serveDefinition(base as never, {} as never), /defineShards/],

@@ -1,9 +1,13 @@
+import { randomBytes } from 'node:crypto'
+import { globSync, renameSync, statSync } from 'node:fs'
 import { systemClock } from '@quorate/base'
 import { type SeededRandom, seededRandom } from '@quorate/base/testing'
 import { drawText } from '@quorate/testkit'
 import t from 'tap'
+import { CheckedRows } from '../../src/built-in/checked-rows.ts'
 import { type Database, openDatabase } from '../../src/built-in/database.ts'
 import type { Effect } from '../../src/built-in/format.ts'
+import { Overlay } from '../../src/built-in/overlay.ts'
 import type { Host } from '../../src/server/extension.ts'
 import { MemoryDatabase } from '../support/memory-database.ts'
 
@@ -47,7 +51,12 @@ for (let seed = 1; seed <= 4; seed++)
           )
           // The buffer of LevelDB's binding grows with the longest key, so short ones go first.
           const asked = Array.from({ length: 30 }, anyKey).toSorted((a, b) => a.length - b.length)
-          const range = { gte: anyKey(), lt: random.pick([anyKey(), '10']), reverse: random.chance(0.5) }
+          const range = {
+            gte: anyKey(),
+            lt: random.pick([anyKey(), '10']),
+            reverse: random.chance(0.5),
+            limit: random.pick([0, 1, 7, 2 ** 31, 2 ** 32 + 1, Infinity]),
+          }
           const pageRows = 1 + random.upTo(20)
           for (const [name, database] of [
             ['real', real],
@@ -66,3 +75,29 @@ for (let seed = 1; seed <= 4; seed++)
       }
     },
   )
+
+t.test('a range with a limit fails if LevelDB has skipped a file that it cannot open', async (t) => {
+  const path = t.testdir()
+  const keyAt = (index: number) => `1/k${String(index).padStart(3, '0')}`
+  const written = new CheckedRows(await open(path), t.error)
+  // The second pass makes the compaction split the rows among several files.
+  for (const bytes of [1, 200_000]) {
+    await written.write(Array.from({ length: 50 }, (_, index) => [keyAt(index), randomBytes(bytes)]))
+    await written.compact({ gte: '1/', lt: '10' })
+  }
+  await written.close()
+  for (const reverse of [false, true]) {
+    const rows = new CheckedRows(await open(path), () => undefined)
+    const range = (gte: string, lt: string) =>
+      new Overlay(rows).range({ gte, lt }, reverse, 2, () => undefined)
+    const file = globSync(`${path}/**/*.ldb`)
+      .toSorted()
+      .filter((name) => statSync(name).size > 1e6)[1]!
+    t.equal((await range(keyAt(reverse ? 45 : 0), keyAt(reverse ? 50 : 5))).length, 2)
+    renameSync(file, `${file}.away`)
+    const skipping = reverse ? range('1/', keyAt(30)) : range(keyAt(30), '10')
+    await t.rejects(skipping, { code: 'SHARD_STORAGE_FAILED', message: /No such file/ })
+    renameSync(`${file}.away`, file)
+    await rows.close()
+  }
+})

@@ -5,14 +5,22 @@ import { packValue, unpackValue } from '@quorate/store/internal'
 import { type Api, handle, rpcClient, serveRpc, type Transport } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
+import { z } from 'zod'
 import { CheckedRows } from '../../src/built-in/checked-rows.ts'
 import { Cleaner } from '../../src/built-in/cleaner.ts'
 import { Executor } from '../../src/built-in/executor.ts'
 import { encodeEffects, revision } from '../../src/built-in/format.ts'
 import { TableStorage } from '../../src/built-in/table-storage.ts'
 import { keyOf } from '../../src/format/keys.ts'
+import { defineShards, type ShardDefinition, shardQuery, shardTable } from '../../src/index.ts'
 import { limitsOf } from '../../src/limits.ts'
-import { type CommandRequest, executeApi, queryApi, roomApi } from '../../src/protocol/command-apis.ts'
+import {
+  type CommandRequest,
+  executeApi,
+  executeByNumberApi,
+  queryApi,
+  roomApi,
+} from '../../src/protocol/command-apis.ts'
 import type { Host } from '../../src/server/extension.ts'
 import { MemoryDatabase } from '../support/memory-database.ts'
 import { counters } from './service.ts'
@@ -47,14 +55,12 @@ const calls = [
   { ...call(35, 'add', {}), attempt: 'settle' as const },
 ]
 
-async function open(stored: Map<string, Uint8Array>) {
+async function open(stored: Map<string, Uint8Array>, definition: ShardDefinition = counters) {
   const rows = new CheckedRows(new MemoryDatabase(stored), fail)
   const storage = new TableStorage()
-  await storage.start({
+  await storage.start(definition, {
     rows,
     cleaner: new Cleaner(rows, fail),
-    name: 'marks',
-    shards: 1,
     checkRoomForCopy: async () => {},
   })
   const host = {
@@ -75,7 +81,10 @@ t.test('the effects, outcomes and rows of format 1 are written and read', async 
   const group = [change!, ...(responses as Uint8Array[])].map(hex)
   t.strictSame(group, fixture('effects.txt', group))
   await replica.apply([unpackValue(change!)], Uint8Array.of(7), revision)
-  const lines = [...stored].map(([key, value]) => `${key} ${hex(value)}`).toSorted()
+  const lines = [...stored]
+    .filter(([key]) => key !== 'tables')
+    .map(([key, value]) => `${key} ${hex(value)}`)
+    .toSorted()
   const recorded = fixture('tables.txt', lines)
   t.strictSame(lines, recorded)
 
@@ -99,13 +108,40 @@ t.test('the tables of a later release are refused', async (t) => {
   await t.rejects(open(stored), { code: 'SHARD_STORAGE_MISMATCH' })
 })
 
+t.test('the record of the tables, version 1, is written and read', async (t) => {
+  const withDefault = (isPublic: boolean) => {
+    const kinds = [z.null(), z.object({ isPublic: z.boolean().default(isPublic) })] as const
+    const get = shardQuery({ counts: shardTable('counts', z.union(kinds)) }, {}, () => 1)
+    return defineShards({ name: 'marks', shards: 1, queries: { get } })
+  }
+  const stored = new Map<string, Uint8Array>()
+  await open(stored)
+  const { replica } = await open(stored, withDefault(false))
+  const [recorded] = fixture('table-record.txt', [hex(stored.get('tables')!)])
+  t.equal(hex(stored.get('tables')!), recorded)
+  await replica.apply([encodeEffects([['counts/k', packValue({})]])], Uint8Array.of(7), revision)
+  stored.set('tables', Buffer.from(recorded!, 'hex'))
+  await t.rejects(open(stored, withDefault(true)), /the default of counts.isPublic has changed/)
+  await new CheckedRows(new MemoryDatabase(stored), fail).write([['tables', packValue([2])]])
+  await t.rejects(open(stored), { code: 'SHARD_STORAGE_MISMATCH', message: /later release/ })
+})
+
+t.test('a command by number keeps its bytes', async (t) => {
+  const frames = await framesOf([[executeByNumberApi, { ...calls[0], key: null }, Uint8Array.of(1)]])
+  t.strictSame(frames, fixture('numbered-command-frames.txt', frames))
+})
+
 t.test('the requests of a definition keep their bytes', async (t) => {
   const { shards, name, input } = calls[0]!
-  const exchanges: [Api, unknown, unknown][] = [
-    [executeApi, calls[0], Uint8Array.of(1)],
+  const frames = await framesOf([
+    [{ ...executeApi, versions: executeApi.versions.slice(0, 1) }, calls[0], Uint8Array.of(1)],
     [queryApi, { ...shard, shards, name, input, key: null }, Uint8Array.of(2)],
     [roomApi, null, { isLow: true }],
-  ]
+  ])
+  t.strictSame(frames, fixture('command-frames.txt', frames))
+})
+
+async function framesOf(exchanges: [Api, unknown, unknown][]) {
   const inner = memoryNetwork().transport('host')
   const frames: string[] = []
   const transport: Transport = {
@@ -127,5 +163,5 @@ t.test('the requests of a definition keep their bytes', async (t) => {
   })
   for (const [api, request] of exchanges) await client.request(api, request)
   // The first exchange is that of the versions.
-  t.strictSame(frames.slice(2), fixture('command-frames.txt', frames.slice(2)))
-})
+  return frames.slice(2)
+}

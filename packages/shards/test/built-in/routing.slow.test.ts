@@ -40,21 +40,31 @@ t.test('a server refuses a client with another count or name', async (t) => {
   t.equal(await codeOf(service.typed(of(1, 'other')).read.count('k')), 'SHARD_DEFINITION_MISMATCH')
 })
 
-t.test('an edited count fails the written shards, and starts none on too few partitions', async (t) => {
+t.test('an edited count starts no shard on too few partitions', async (t) => {
   const service = await Service.of(t, of(2))
-  await service.typed(of(2)).execute.add(keyIn(0, 2))
   await service.deploy(of(4))
   const client = service.typed(of(4))
   for (const call of [client.execute.add, client.read.count]) {
-    await t.rejects(call(keyIn(0, 4)), { code: 'SHARD_STORAGE_MISMATCH', message: /0 of 2.*has 4 shards/ })
     await t.rejects(call(keyIn(1, 4)), {
       code: 'SHARD_DEFINITION_MISMATCH',
       message: /4 shards.*2 partitions/,
     })
     t.equal(await codeOf(call(keyIn(3, 4))), 'SHARD_NOT_FOUND')
   }
-  await service.deploy(of(2))
-  t.equal(await service.typed(of(2)).execute.add(keyIn(0, 2)), 2)
+})
+
+t.test('a server without data and with an edited count serves no shard that it has copied', async (t) => {
+  const service = await Service.of(t, of(2))
+  await service.typed(of(2)).execute.add(keyIn(0, 2))
+  service.definition = of(4)
+  await service.start(14)
+  await service.move([11, 12, 14])
+  await service.healed()
+  await service.lead(14)
+  await t.rejects(service.typed(of(4)).execute.add(keyIn(0, 4)), {
+    code: 'SHARD_STORAGE_MISMATCH',
+    message: /0 of 2.*has 4 shards/,
+  })
 })
 
 t.test(

@@ -1,6 +1,7 @@
 // For tests in virtual time. The tables are on the real disk.
+import { globSync, statSync } from 'node:fs'
 import { refuse } from '@quorate/store'
-import type { Transport } from '@quorate/transport'
+import type { HandledApi, Transport } from '@quorate/transport'
 import type { Test } from 'tap'
 import { z } from 'zod'
 import { type Database, openDatabase } from '../../src/built-in/database.ts'
@@ -20,8 +21,8 @@ import { openDisk } from '../../src/server/disk.ts'
 import { serveOn } from '../../src/server/serve-shards.ts'
 import { Cluster, type ClusterOptions } from '../support/cluster.ts'
 
-export const counts = shardTable('counts', z.int())
-export const texts = shardTable('texts', z.string())
+export const counts = shardTable('counts', z.int(), { scope: 'shard' })
+export const texts = shardTable('texts', z.string(), { scope: 'shard' })
 export const commands = {
   add: shardCommand({ counts }, { by: z.int().default(1) }, (tx, { by }, { key }) => {
     const sum = (tx.counts.get(key) ?? 0) + by
@@ -53,6 +54,8 @@ export class Service extends Cluster {
   onWrite: (id: number, when: 'after' | 'before') => unknown = () => undefined
   /** Awaited before each page of an iterator. */
   onRead: (() => unknown) | undefined
+  /** Replaces the definition's handlers of the servers that start next. */
+  handlerOf = (given: HandledApi) => given
   readonly #typed: { close(): Promise<void> }[] = []
 
   constructor(t: Test, options: ClusterOptions) {
@@ -90,7 +93,11 @@ export class Service extends Cluster {
         },
       }
     })
-    return serveOn(options, openDisk, limits, extension)
+    const open: typeof extension.open = async (host) => {
+      const opened = await extension.open(host)
+      return { ...opened, handlers: (ports) => opened.handlers(ports).map(this.handlerOf) }
+    }
+    return serveOn(options, openDisk, limits, { ...extension, open })
   }
 
   typed<Definition extends ShardDefinition>(
@@ -132,11 +139,17 @@ export class Service extends Cluster {
 
   /** The keys of a server's database. */
   async keys(id: number, pattern = /./) {
-    const iterator = this.databases.get(id)!.iterator({ gte: '', lt: '~', reverse: false })
+    const iterator = this.databases.get(id)!.iterator({ gte: '', lt: '~', reverse: false, limit: Infinity })
     const keys: string[] = []
     for (let page; (page = await iterator.nextv(1_000)).length > 0;) keys.push(...page.map(([key]) => key))
     await iterator.close()
     return keys.filter((key) => pattern.test(key))
+  }
+
+  /** The size of a server's LevelDB on disk. */
+  usedBytes(id: number) {
+    const files = globSync(`${this.root}/${id}/**/*.{ldb,log}`)
+    return files.reduce((sum, file) => sum + (statSync(file, { throwIfNoEntry: false })?.size ?? 0), 0)
   }
 
   /** Restarts all servers with another definition. */

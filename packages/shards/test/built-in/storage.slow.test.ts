@@ -1,6 +1,6 @@
 // Virtual time.
 import { randomBytes } from 'node:crypto'
-import { globSync, rmSync, statSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t from 'tap'
@@ -89,7 +89,7 @@ t.test('an interrupted snapshot and a removed replica leave no rows after a rest
   await service.move([11])
   await service.restart(12)
   await sleep(500)
-  t.strictSame(await service.keys(12), ['format', 'mark'])
+  t.strictSame(await service.keys(12), ['format', 'mark', 'tables'])
 })
 
 t.test('deletions on a low disk free its space', async (t) => {
@@ -97,13 +97,8 @@ t.test('deletions on a low disk free its space', async (t) => {
   const client = service.typed(counters)
   const keys = Array.from({ length: 40 }, (_, index) => `k${index}`)
   for (const key of keys) await client.execute.put(key, { text: randomBytes(300_000).toString('base64') })
-  const usedBytes = () =>
-    globSync(`${service.root}/11/**/*.{ldb,log}`).reduce(
-      (sum, file) => sum + (statSync(file, { throwIfNoEntry: false })?.size ?? 0),
-      0,
-    )
-  t.ok(usedBytes() > 12e6)
+  t.ok(service.usedBytes(11) > 12e6)
   service.freeBytes.set(11, 0)
   for (const key of keys) await client.execute.remove(key)
-  await t.resolves(until(() => usedBytes() < 2e6, { timeoutMs: 30_000 }))
+  await t.resolves(until(() => service.usedBytes(11) < 2e6, { timeoutMs: 30_000 }))
 })

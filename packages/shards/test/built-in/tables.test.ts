@@ -14,9 +14,24 @@ type Step = { table: 'a' | 'a0' | 'a-' } & (
 type Model = Record<Step['table'], Map<string, number>>
 
 // Their names and keys are neighbours in the database.
-const tables = { a: shardTable('a', z.int()), a0: shardTable('a0', z.int()), 'a-': shardTable('a-', z.int()) }
-const letters = ['', '\0', '/', '0', 'a', '\u007F', 'é', '\uFEFF', '\uFFFF', '😀']
-const order = shardTable('order', z.int())
+const shared = (name: string) => shardTable(name, z.int(), { scope: 'shard' })
+const tables = { a: shared('a'), a0: shared('a0'), 'a-': shared('a-') }
+const letters = [
+  '',
+  '\0',
+  '/',
+  '0',
+  'a',
+  '\u007F',
+  'é',
+  '\uD7FF',
+  '\uE000',
+  '\uFEFF',
+  '\uFFFF',
+  '😀',
+  '\u{10FFFF}',
+]
+const order = shared('order')
 
 const run = shardCommand(
   { ...tables, order },
@@ -25,13 +40,15 @@ const run = shardCommand(
     const results = []
     for (const step of input.steps) {
       const table = tx[step.table]
-      if (step.op === 'range') results.push(await table.range(step.range))
+      if (step.op === 'range') results.push(table.range(step.range))
       else results.push(step.op === 'set' ? table.set(step.key, step.value) : table[step.op](step.key))
     }
+    // The later steps have run while the ranges were pending.
+    const settled = await Promise.all(results)
     if (input.fails) return refuse('fails')
     const place = tx.order.get('') ?? 0
     tx.order.set('', place + 1)
-    return { place, results }
+    return { place, results: settled }
   },
 )
 
@@ -39,10 +56,10 @@ function expected(model: Model, step: Step) {
   const table = model[step.table]
   if (step.op === 'set') return void table.set(step.key, step.value)
   if (step.op !== 'range') return step.op === 'get' ? table.get(step.key) : void table.delete(step.key)
-  const { gt, gte, lt, lte, reverse, limit } = step.range
+  const { prefix = '', gt, gte, lt, lte, reverse, limit } = step.range
   const compare = (a: string, b = a) => Buffer.compare(Buffer.from(a), Buffer.from(b))
   const rows = [...table]
-    .filter(([key]) => compare(key, gte) >= 0 && compare(key, lte) <= 0)
+    .filter(([key]) => key.startsWith(prefix) && compare(key, gte) >= 0 && compare(key, lte) <= 0)
     .filter(
       ([key]) => (gt === undefined || compare(key, gt) > 0) && (lt === undefined || compare(key, lt) < 0),
     )
@@ -60,7 +77,16 @@ t.test('tables and ranges agree with a model, within a command, within a group a
     if (op !== 'range') return { table, op, key: key(), value: random.upTo(1_000) }
     const bounds = { gt: sometimes(), gte: sometimes(), lt: sometimes(), lte: sometimes() }
     const limit = random.pick([undefined, 0, 1, 3, 20])
-    return { table, op, range: { ...bounds, limit, reverse: random.chance(0.5) } }
+    return {
+      table,
+      op,
+      range: {
+        ...bounds,
+        prefix: random.pick([undefined, random.pick(letters), key()]),
+        limit,
+        reverse: random.chance(0.5),
+      },
+    }
   }
   const definition = defineShards({ name: 'marks', shards: 1, commands: { run } })
   const client = (await Service.of(t, definition, { ids: [11] })).typed(definition)

@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { z } from 'zod'
 import { decodeValue, encodeValue } from '../../src/built-in/values.ts'
-import { shardTable } from '../../src/index.ts'
+import { shardCommand, shardTable } from '../../src/index.ts'
 
 /** What a table with the schema `after` reads, if one with `before` has stored `value`. */
 function reread(before: z.ZodType, value: unknown, after: z.ZodType = before) {
@@ -40,6 +41,11 @@ for (const [name, [around, wrap]] of Object.entries(containers))
       t.same(reread(around(open), wrap({ a: 1 })), wrap({ a: 1 }))
       t.throws(() => reread(around(open), wrap({ ['__proto__']: 1 })), invalid, 'no key is dropped')
     }
+    // Release 4.6 of zod accepted this URL.
+    const link = wrap({ name: 'https://example.org\\docs\\plan.pdf' })
+    const withFormat = around(z.object({ name: z.httpUrl() }))
+    t.same(reread(around(first), link, withFormat), link, 'a read skips a named format')
+    t.throws(() => reread(withFormat, link), invalid, 'a write checks it')
     const stored = encodeValue('t', 'k', withComputed, ann)
     t.same(decodeValue('t', 'k', withComputed, stored), decodeValue('t', 'k', withComputed, stored))
     for (const converting of [
@@ -75,6 +81,73 @@ t.test('values keep their types, and each read is a copy', async (t) => {
   const read = reread(schema, value) as typeof value
   t.strictSame(read, value)
   t.equal(read.tags.push('b'), 2)
+})
+
+t.test("a read skips only zod's named formats", async (t) => {
+  const named = [
+    z.email(),
+    z.string().check(z.cidrv6()),
+    z.hostname(),
+    z.xor([z.email(), z.uuid()]),
+    z.templateLiteral([z.uuid(), ' ', z.email()]),
+  ]
+  for (const schema of named) t.equal(reread(z.string(), 'a b', schema), 'a b')
+  const own = [z.email().min(4), z.url().regex(/c/), z.uuid().startsWith('b'), z.ipv4().refine(() => false)]
+  for (const schema of own) t.throws(() => reread(z.string(), 'a b', schema), invalid)
+  t.throws(() => reread(z.int(), 1, z.email()), invalid)
+  const option = (to: z.ZodType, by: string) => z.object({ to, by: z.string().default(by) })
+  const either = z.union([option(z.email(), 'mail'), option(z.e164(), 'phone')])
+  t.same(reread(z.object({ to: z.string() }), { to: '+4930123456' }, either), {
+    to: '+4930123456',
+    by: 'phone',
+  })
+})
+
+t.test('a default is a new copy at every depth, in a table and in an input', async (t) => {
+  const make = () => ({
+    list: [[0]],
+    bytes: new Uint8Array(1),
+    at: new Date(0),
+    map: new Map([[0, [0]]]),
+    set: new Set([[0]]),
+  })
+  const edit = ({ list, bytes, at, map, set }: ReturnType<typeof make>) => {
+    for (const numbers of [list[0]!, map.get(0)!, ...set]) numbers.push(1)
+    bytes[0] = at.setTime(1)
+  }
+  const value = z.custom<ReturnType<typeof make>>((given) => given !== undefined)
+  const table = z.object({ value: value.default(make()) })
+  const readers = [() => reread(z.object({}), {}, table) as z.output<typeof table>]
+  for (const filled of [value.default(make()), value.prefault(make()), value.catch(make())])
+    for (const field of [
+      filled,
+      filled.transform((given) => given),
+      z.preprocess(
+        (given) => given,
+        z.lazy(() => filled),
+      ),
+    ]) {
+      const { input } = shardCommand({}, { value: field }, () => 1)
+      readers.push(() => input.parse({ value: undefined }) as z.output<typeof table>)
+    }
+  for (const read of readers) {
+    edit(read().value)
+    t.strictSame(read().value, make())
+  }
+  t.throws(() => shardTable('t', z.any().default(new URL('a:b'))), /URL cannot be stored/)
+})
+
+t.test('a row may have a million elements', async (t) => {
+  t.equal((reread(z.array(z.int()), Array(1_000_000).fill(0)) as number[]).length, 1_000_000)
+})
+
+t.test('two asynchronous refinements leave no unhandled rejection', async (t) => {
+  const schema = z
+    .int()
+    .refine(() => sleep(20, true))
+    .refine(() => Promise.reject(new Error('no')))
+  t.throws(() => reread(schema, 1), { ...invalid, message: /must be synchronous/ })
+  await sleep(40)
 })
 
 t.test('an asynchronous refinement is an error, and no unhandled rejection', async (t) => {

@@ -1,6 +1,6 @@
 import type { Database } from '../../src/built-in/database.ts'
 import type { Bounds, Effect, Row } from '../../src/built-in/format.ts'
-import { compareKeys } from '../../src/built-in/overlay.ts'
+import { compareKeys } from '../../src/built-in/key-order.ts'
 
 /** The built-in storage's database, on rows that outlive it. */
 export class MemoryDatabase implements Database {
@@ -16,11 +16,12 @@ export class MemoryDatabase implements Database {
     return this.rows.get(key)
   }
 
-  iterator({ gte, lt, reverse }: Bounds & { reverse: boolean }) {
+  iterator({ gte, lt, reverse, limit }: Bounds & { reverse: boolean; limit: number }) {
     const rows: Row[] = [...this.rows].filter(
       ([key]) => compareKeys(key, gte) >= 0 && compareKeys(key, lt) < 0,
     )
     rows.sort(([a], [b]) => (reverse ? compareKeys(b, a) : compareKeys(a, b)))
+    rows.splice(limit)
     return {
       nextv: async (count: number) => rows.splice(0, Math.min(count, this.maxPageRows)),
       close: async () => {},

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { defineShards, shardCommand, shardQuery, shardTable } from '../../../src/index.ts'
 
 const counts = shardTable('counts', z.int())
-const blobs = shardTable('blobs', z.instanceof(Uint8Array))
+const blobs = shardTable('blobs', z.instanceof(Uint8Array), { scope: 'prefix' })
 const rows = { rows: z.int(), bytes: z.int() }
 
 export const service = defineShards({

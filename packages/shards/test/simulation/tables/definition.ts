@@ -1,12 +1,13 @@
 /** The simulation's lists of marks, as a definition. */
+import { randomId } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import { refuse } from '@quorate/store'
 import { packValue, unpackValue } from '@quorate/store/internal'
 import { z } from 'zod'
 import { shardOf } from '../../../src/built-in/definition.ts'
 import { type Effect, encodeEffects, encodeHead, headRow } from '../../../src/built-in/format.ts'
+import { connectAs } from '../../../src/built-in/typed-client.ts'
 import {
-  connectDefinition,
   type ConnectShardsOptions,
   defineShards,
   type ShardClient,
@@ -17,8 +18,8 @@ import {
 } from '../../../src/index.ts'
 
 export const shardCount = 4
-const marks = shardTable('marks', z.string())
-const lengths = shardTable('lengths', z.int())
+const marks = shardTable('marks', z.string(), { scope: 'shard' })
+const lengths = shardTable('lengths', z.int(), { scope: 'shard' })
 const keyAt = (index: number): string => String(index).padStart(6, '0')
 const listOf = async (tx: { marks: ShardTableReader<z.ZodString> }) =>
   (await tx.marks.range()).map(([, mark]) => mark)
@@ -53,7 +54,7 @@ export function connectLists(
   random: SeededRandom,
   refusalShare: () => number,
 ): Omit<ShardClient<string, number, null, string[]>, 'shardCount'> {
-  const client = connectDefinition(lists, options)
+  const client = connectAs(randomId(random), lists, options)
   return {
     ...client,
     write: ({ partitionId }, mark, how) =>

@@ -1,0 +1,77 @@
+/** The defaults of schemas. zod copies only one level of a default, so a call that edits its value would change all later ones. */
+import { isInstance } from '@quorate/base'
+import {
+  childrenOf,
+  copySchema,
+  defOf,
+  isConstantDefault,
+  isPlainObject,
+  isRecursive,
+  mappedChildren,
+  memoized,
+  type Schema,
+} from '@quorate/store/internal'
+
+/** The steps from a table's value to a part of it. A number is the place of an option in its union. */
+export type Path = readonly (string | number)[]
+
+const constants = new WeakMap<Schema, boolean>()
+
+/** Whether a read fills in this schema's default. A computed one would give an old row another value on each read. */
+export function hasConstantDefault(schema: Schema): boolean {
+  const def = defOf(schema)
+  if (def.type !== 'default') return false
+  if (!constants.has(schema))
+    constants.set(
+      schema,
+      isConstantDefault(() => def.defaultValue),
+    )
+  return constants.get(schema)!
+}
+
+/** A copy of the default, or of the prefault. */
+export function defaultOf(schema: Schema): unknown {
+  return copyOf((defOf(schema) as { readonly defaultValue?: unknown }).defaultValue)
+}
+
+/** A schema whose defaults and fallbacks are new values in each parse. */
+export const withOwnDefaults: (schema: Schema) => Schema = memoized((schema) => {
+  const def = defOf(schema)
+  if (def.type === 'pipe')
+    return copySchema(schema, { in: withOwnDefaults(def.in), out: withOwnDefaults(def.out) })
+  const changes = mappedChildren(schema, withOwnDefaults)
+  if (def.type === 'default' || def.type === 'prefault')
+    Object.defineProperty(changes, 'defaultValue', { get: () => defaultOf(schema), enumerable: true })
+  if (def.type === 'catch')
+    changes['catchValue'] = (...given: Parameters<typeof def.catchValue>): unknown =>
+      copyOf(def.catchValue(...given))
+  return Object.keys(changes).length === 0 ? schema : copySchema(schema, changes)
+})
+
+/** Every part of a table's schema, at each of its paths. A recursive part has only its first. */
+export function partsOf(root: Schema): { readonly path: Path; readonly schema: Schema }[] {
+  const parts: { readonly path: Path; readonly schema: Schema }[] = []
+  const seen = new Set<Schema>()
+  const walk = (schema: Schema, path: Path): void => {
+    if (seen.has(schema) && isRecursive(schema)) return
+    seen.add(schema)
+    parts.push({ path, schema })
+    const isUnion = defOf(schema).type === 'union'
+    for (const [index, [step, child]] of childrenOf(schema).entries())
+      walk(child, step === undefined ? path : [...path, isUnion ? index : String(step)])
+  }
+  walk(root, [])
+  return parts
+}
+
+/** Copies plain data at every depth. An instance of the user's own class, which only an input can have, stays as it is. */
+function copyOf(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) return value.map(copyOf)
+  if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value)
+  if (isInstance(value, Date)) return new Date(value)
+  if (isInstance(value, Set)) return new Set(Array.from(value, copyOf))
+  if (isInstance(value, Map)) return new Map(Array.from(value, ([key, item]) => [copyOf(key), copyOf(item)]))
+  if (!isPlainObject(value)) return value
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, copyOf(item)]))
+}
