@@ -1,5 +1,5 @@
 import type { CheckedRows } from './checked-rows.ts'
-import { below, type Bounds } from './format.ts'
+import { below, type Bounds, receiptsRoot } from './format.ts'
 
 type Task = () => Promise<void>
 
@@ -7,10 +7,10 @@ type Task = () => Promise<void>
 export class Cleaner {
   readonly #rows: CheckedRows
   readonly #fail: (error: unknown) => void
-  /** By generation. A task replaces one that has not begun. Receipts must not wait for a long compaction. */
+  /** By the prefix of their rows. A task replaces one that has not begun. Receipts must not wait for a long compaction. */
   readonly #tasks = { sweeps: new Map<string, Task>(), slow: new Map<string, Task>() }
   readonly #running = new Map<Map<string, Task>, Promise<void>>()
-  /** The generations that may have deleted rows which still take space. */
+  /** The generations, or their receipts, that may have deleted rows which still take space. */
   readonly #uncompacted = new Set<string>()
   #isClosed = false
 
@@ -21,7 +21,9 @@ export class Cleaner {
 
   /** @param boundsNow - called when the task begins */
   sweep(generation: string, boundsNow: () => Bounds): void {
-    this.#add(this.#tasks.sweeps, generation, async () => void (await this.#clear(boundsNow())))
+    this.#add(this.#tasks.sweeps, generation, async () => {
+      if (await this.#clear(boundsNow())) this.hasDeletions(`${generation}/${receiptsRoot}`)
+    })
   }
 
   /** Deletes a generation that is marked as unused. If it is interrupted, the next start continues. */
@@ -34,14 +36,14 @@ export class Cleaner {
     })
   }
 
-  hasDeletions(generation: string): void {
-    this.#uncompacted.add(generation)
+  hasDeletions(prefix: string): void {
+    this.#uncompacted.add(prefix)
   }
 
   /** LevelDB compacts only as writes arrive, and a full disk takes few. */
   reclaim(): void {
-    for (const generation of this.#uncompacted)
-      this.#add(this.#tasks.slow, generation, () => this.#rows.compact(below(generation)))
+    for (const prefix of this.#uncompacted)
+      this.#add(this.#tasks.slow, prefix, () => this.#rows.compact(below(prefix)))
     this.#uncompacted.clear()
   }
 

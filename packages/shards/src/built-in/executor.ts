@@ -20,13 +20,15 @@ const graceMs = 60_000
 export class Executor {
   readonly #definition: ShardDefinition
   readonly #host: Host
+  /** What to add to the monotonic clock for a time that is not behind a replica's floor. */
+  readonly #offsetsMs = new WeakMap<TableReplica, number>()
 
   constructor(definition: ShardDefinition, host: Host) {
     this.#definition = definition
     this.#host = host
   }
 
-  /** @param fullDisk - why commands that put are refused, if they are */
+  /** @param fullDisk - why commands that free no space are refused, if they are */
   async prepare(
     replica: TableReplica,
     requests: readonly CommandRequest[],
@@ -36,6 +38,7 @@ export class Executor {
     const mismatch = this.#mismatch(replica, requests[0]!)
     if (mismatch !== undefined) return { change: undefined, responses: requests.map(() => mismatch) }
     const floorMs = replica.head?.floorMs ?? 0
+    const nowMs = this.#timeOf(replica, floorMs)
     const maxBytes = limits.inputBytes - maxReceiptOverheadBytes
     const group = new Overlay(replica)
     const responses: Uint8Array[] = []
@@ -45,10 +48,12 @@ export class Executor {
     for (const request of requests) {
       if (responses.length > 0 && (responseBytes > limits.groupBytes || clock.now() > endMs)) break
       if (request.deadlineMs < floorMs) {
-        const nowMs = Math.max(floorMs + graceMs, Math.floor(clock.wallTime()))
         responses.push(packValue([outcomes.expired, nowMs] satisfies Outcome))
         continue
       }
+      // Expired receipts may be what fills the disk, so a refused command raises the floor too.
+      if (fullDisk !== undefined && replica.head !== undefined)
+        lastDeadlineMs = Math.max(lastDeadlineMs, request.deadlineMs)
       const receipt = new Receipt(group, request)
       let outcome = receipt.find()
       if (outcome === undefined) {
@@ -74,9 +79,10 @@ export class Executor {
       responses.push(outcome)
       responseBytes += outcome.length
     }
-    if (group.bytes === 0) return { change: undefined, responses }
-    this.#raiseFloor(replica, group, requests[0]!, lastDeadlineMs)
-    return { change: packValue(encodeEffects(group.effects)), responses }
+    // One wrong clock must not raise the floor.
+    if (group.bytes > 0 || lastDeadlineMs > 0)
+      raiseFloor(replica, group, requests[0]!, Math.min(nowMs, lastDeadlineMs))
+    return { change: group.bytes === 0 ? undefined : packValue(encodeEffects(group.effects)), responses }
   }
 
   /** @returns the packed outcome, or why the shard serves nothing */
@@ -84,11 +90,7 @@ export class Executor {
     const mismatch = this.#mismatch(replica, request)
     if (mismatch !== undefined) return mismatch
     const transaction = new Transaction(request.name, new Overlay(replica), 0, this.#host)
-    const outcome = await runProcedure(this.#definition.queries, request, transaction, this.#host)
-    const { resultBytes } = this.#host.limits
-    if (outcome.length <= resultBytes) return outcome
-    const message = `its result has ${outcome.length} bytes, and the limit is ${resultBytes}`
-    return failure(request.name, new ShardError('SHARD_LIMIT_EXCEEDED', message), this.#host)
+    return runProcedure(this.#definition.queries, request, transaction, this.#host)
   }
 
   #run(request: CommandRequest, overlay: Overlay, maxBytes: number): Uint8Array | Promise<Uint8Array> {
@@ -111,20 +113,17 @@ export class Executor {
     fullDisk: string | undefined,
   ): Uint8Array | undefined {
     if (own.bytes + outcomeBytes > maxBytes) return failure(name, tooLarge(maxBytes), this.#host)
-    if (fullDisk === undefined || [...own.effects.values()].every((value) => value === undefined))
-      return undefined
+    if (fullDisk === undefined || own.freesSpace) return undefined
     return errorOutcome('SHARD_DISK_FULL', `${name} has written nothing, because ${fullDisk}`)
   }
 
-  /** One wrong clock must not raise the floor. The first write also stores which shard this is. */
-  #raiseFloor({ head }: TableReplica, group: Overlay, request: CommandRequest, deadlineMs: number): void {
-    const nowMs = Math.min(this.#host.clock.wallTime(), deadlineMs)
-    const floorMs = Math.max(0, Math.floor((nowMs - graceMs) / periodMs) * periodMs)
-    if (head === undefined || floorMs > head.floorMs)
-      group.set(
-        headRow,
-        encodeHead({ name: request.topicName, shard: request.partitionId, shards: request.shards, floorMs }),
-      )
+  /** The wall time, unless a wrong clock has left the floor in the future. The time then continues from there, so that receipts expire. */
+  #timeOf(replica: TableReplica, floorMs: number): number {
+    const { clock } = this.#host
+    const monotonicMs = Math.floor(clock.now())
+    const offsetMs = Math.max(this.#offsetsMs.get(replica) ?? -Infinity, floorMs + graceMs - monotonicMs)
+    this.#offsetsMs.set(replica, offsetMs)
+    return Math.max(Math.floor(clock.wallTime()), monotonicMs + offsetMs)
   }
 
   /** The handler has compared the request's count with the definition's. */
@@ -145,4 +144,14 @@ export class Executor {
     report(error)
     return error
   }
+}
+
+/** The first write also stores which shard this is. */
+function raiseFloor({ head }: TableReplica, group: Overlay, request: CommandRequest, nowMs: number): void {
+  const floorMs = Math.max(0, Math.floor((nowMs - graceMs) / periodMs) * periodMs)
+  if (head === undefined || floorMs > head.floorMs)
+    group.set(
+      headRow,
+      encodeHead({ name: request.topicName, shard: request.partitionId, shards: request.shards, floorMs }),
+    )
 }

@@ -73,9 +73,11 @@ export function decodeHead(bytes: Uint8Array): ShardHead {
 /** A floor is a multiple of it, so that the receipts of one row expire together. */
 export const periodMs = 4_000
 
+export const receiptsRoot = '#receipt'
+
 /** The receipts of the period that has `deadlineMs` begin with it. It sorts by time. */
 export function receiptPrefix(deadlineMs: number): string {
-  return `#receipt/${Math.floor(deadlineMs / periodMs)
+  return `${receiptsRoot}/${Math.floor(deadlineMs / periodMs)
     .toString(36)
     .padStart(8, '0')}`
 }

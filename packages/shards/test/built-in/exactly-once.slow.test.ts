@@ -1,6 +1,7 @@
 // Virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Clock, systemClock } from '@quorate/base'
+import { seededRandom } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import { TransportError } from '@quorate/transport'
 import t from 'tap'
@@ -78,6 +79,25 @@ t.test('one wrong clock stops no client', async (t) => {
   t.equal(await service.typed(counters, { clock: skewed(-dayMs) }).execute.add('k'), 3)
   interceptors.push(loseResponse)
   t.equal(await right.execute.add('k'), 4)
+})
+
+t.test('receipts expire again after a server and a client have shared a clock that was ahead', async (t) => {
+  const service = await Service.of(t, counters, { ids: [11], server: { clock: skewed(40 * dayMs) } })
+  await service.typed(counters, { clock: skewed(40 * dayMs) }).execute.add('k')
+  await service.restart(11, { clock: systemClock })
+  const client = service.typed(counters)
+  for (let count = 0; count < 40; count++, await sleep(10_000)) await client.execute.add('k')
+  const receipts = await service.keys(11, /#receipt/)
+  t.ok(receipts.length >= 9 && receipts.length <= 11, `those of 90 s remain, and not ${receipts.length}`)
+  t.equal(await client.read.count('k'), 41)
+})
+
+t.test('clients with equally seeded randomness get their own results', async (t) => {
+  const service = await Service.of(t, counters, { ids: [11] })
+  const clients = [1, 2].map(() => service.typed(counters, { random: seededRandom(1) }))
+  const sums = []
+  for (const client of clients) sums.push(await client.execute.add('k'))
+  t.strictSame(sums, [1, 2])
 })
 
 t.test('after two lost leaders, a command is settled, and a query fails', async (t) => {

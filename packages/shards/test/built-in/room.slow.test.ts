@@ -1,9 +1,12 @@
 // Virtual time.
+import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
+import { z } from 'zod'
+import { defineShards, shardCommand } from '../../src/index.ts'
 import { codeOf, type ClusterOptions, defaultLag, msOf } from '../support/cluster.ts'
-import { counters, Service } from './service.ts'
+import { commands, counters, counts, queries, Service, texts } from './service.ts'
 
 async function open(t: Test, options: ClusterOptions = {}) {
   const service = await Service.of(t, counters, { server: defaultLag, ...options })
@@ -126,5 +129,45 @@ t.test('a snapshot does not enter the reserve', async (t) => {
   service.freeBytes.clear()
   await until(() => service.partition.replicas.join() === '11,12,14', { timeoutMs: 60_000 })
   await sleep(500)
-  t.strictSame(await service.keys(13), ['format', 'mark'])
+  t.strictSame(await service.keys(13), ['format', 'mark', 'tables'])
+})
+
+t.test('a full disk takes a command that makes the rows smaller in total, and no other', async (t) => {
+  const purge = shardCommand({ counts, texts }, { note: z.string() }, (tx, { note }, { key }) => {
+    tx.texts.delete(key)
+    tx.counts.set('purged', (tx.counts.get('purged') ?? 0) + 1)
+    if (note !== '') tx.texts.set('note', note)
+  })
+  const definition = defineShards({ name: 'marks', shards: 1, commands: { ...commands, purge }, queries })
+  const service = await Service.of(t, definition, { server: defaultLag })
+  const client = service.typed(definition)
+  await client.execute.put('old', { text: 'x'.repeat(100) })
+  for (const id of [11, 12, 13]) service.freeBytes.set(id, 1_000)
+  await until(async () => (await codeOf(client.execute.add('k'))) === 'SHARD_DISK_FULL')
+  t.equal(await codeOf(client.execute.purge('old', { note: 'x'.repeat(100) })), 'SHARD_DISK_FULL')
+  t.equal(await codeOf(client.execute.purge('old', { note: '' })), 'ok')
+  t.strictSame([await client.read.text('old'), await client.read.count('purged')], [undefined, 1])
+})
+
+t.test('refused commands let the receipts that fill a disk expire, and their space returns', async (t) => {
+  const large = shardCommand(
+    { counts },
+    {},
+    (tx, _, { key }) => (tx.counts.set(key, 1), randomBytes(900_000)),
+  )
+  const definition = defineShards({ name: 'marks', shards: 1, commands: { ...commands, large }, queries })
+  const service = await Service.of(t, definition, { ids: [11], server: defaultLag })
+  const client = service.typed(definition)
+  // The first compaction is that of the start.
+  service.freeBytes.set(11, 300 * 1_048_576)
+  await sleep(2_000)
+  for (let count = 0; count < 25; count++) await client.execute.large('k')
+  service.freeBytes.set(11, 0)
+  await until(async () => (await codeOf(client.execute.add('k'))) === 'SHARD_DISK_FULL')
+  await sleep(30_000)
+  t.equal(await codeOf(client.execute.add('k')), 'SHARD_DISK_FULL')
+  t.ok(service.usedBytes(11) > 20e6, 'a receipt stays until its deadline')
+  await sleep(70_000)
+  t.equal(await codeOf(client.execute.add('k')), 'SHARD_DISK_FULL')
+  await t.resolves(until(() => service.usedBytes(11) < 2e6, { timeoutMs: 30_000 }))
 })
