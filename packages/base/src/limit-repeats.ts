@@ -1,6 +1,7 @@
 import type { Clock } from './clock.ts'
 import { errorCode } from './coded-error.ts'
 import type { Logger, LogMethod } from './logger.ts'
+import { remember } from './remember.ts'
 
 /** Milliseconds between two lines of one kind. */
 const INTERVAL_MS = 60_000
@@ -13,21 +14,22 @@ interface Kind {
 
 /**
  * Rate-limits a logger to one line a minute per message and error code; `repeated` counts the skipped lines. Use it for
- * events that peers can trigger. Debug lines are not limited.
+ * events that peers can trigger. Debug lines are not limited. Lines with the string fields `code` and `command` are limited by
+ * those two instead. It remembers the last 1,000 kinds of lines.
  */
 export function limitRepeats(logger: Logger, clock: Pick<Clock, 'now'>): Logger {
   const kinds = new Map<string, Kind>()
   const limited =
     (level: 'info' | 'warn' | 'error'): LogMethod =>
     (fields, message) => {
-      const name = `${message} ${errorCode((fields as { readonly err?: unknown }).err)}`
+      const name = kindOf(fields, message)
       const last = kinds.get(name)
       const nowMs = clock.now()
       if (last !== undefined && nowMs - last.writtenMs < INTERVAL_MS) {
         kinds.set(name, { ...last, repeated: last.repeated + 1 })
         return
       }
-      kinds.set(name, { writtenMs: nowMs, repeated: 0 })
+      remember(kinds, name, { writtenMs: nowMs, repeated: 0 })
       const repeated = last?.repeated ?? 0
       logger[level](repeated === 0 ? fields : { ...fields, repeated }, message)
     }
@@ -37,4 +39,11 @@ export function limitRepeats(logger: Logger, clock: Pick<Clock, 'now'>): Logger 
     warn: limited('warn'),
     error: limited('error'),
   }
+}
+
+function kindOf(fields: object, message: string): string {
+  const { code, command, err } = fields as Readonly<Record<string, unknown>>
+  if (typeof command !== 'string') return `${message} ${errorCode(err)}`
+  // The message of a command's error may differ with each input.
+  return typeof code === 'string' ? `${code} ${command}` : `${message} ${errorCode(err)} ${command}`
 }

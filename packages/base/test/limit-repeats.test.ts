@@ -27,3 +27,35 @@ t.test('what is repeated is written once a minute, with the number of lines betw
   logger.debug({}, 'connected')
   t.equal(lines.length, 2, 'whoever debugs wants every line')
 })
+
+function limitedLines() {
+  const clock = manualClock()
+  const lines: object[] = []
+  const write = (fields: object): void => void lines.push(fields)
+  return {
+    clock,
+    lines,
+    logger: limitRepeats({ debug: write, info: write, warn: write, error: write }, clock),
+  }
+}
+
+t.test('the failures of a command are limited by code and name, whatever their messages', async (t) => {
+  const { clock, lines, logger } = limitedLines()
+  const kinds = [
+    { code: 'FAILED', command: 'pay' },
+    { code: 'FAILED', command: 'refund' },
+    { code: 'TIMEOUT', command: 'pay' },
+  ]
+  for (let n = 0; n < 10; n++) for (const kind of kinds) logger.warn(kind, `no row ${n}`)
+  t.strictSame(lines.splice(0), kinds)
+  await clock.advance(60_000)
+  logger.warn(kinds[0]!, 'no row')
+  t.strictSame(lines, [{ ...kinds[0], repeated: 9 }])
+})
+
+t.test('only the last 1,000 kinds of lines are remembered', async (t) => {
+  const { lines, logger } = limitedLines()
+  for (let n = 0; n <= 1_000; n++) logger.warn({ n }, `message ${n}`)
+  for (const n of [1_000, 1, 0]) logger.warn({ n }, `message ${n}`)
+  t.strictSame(lines.slice(1_001), [{ n: 0 }])
+})

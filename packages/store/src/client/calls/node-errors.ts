@@ -5,7 +5,7 @@ import { StoreError } from '../../errors.ts'
 /** Logs the stack of a bug in a command on the node that ran it: a remote caller receives only the message. */
 export function logCommandError(logger: Logger, command: string, error: unknown): void {
   if (!isInstance(error, StoreError))
-    logger.error({ err: error, command }, `command ${command} threw an error`)
+    logger.error({ code: 'STORE_COMMAND_FAILED', command, err: error }, `command ${command} threw an error`)
 }
 
 /** For background work that reads disk tables. @returns undefined if they are damaged, which stops the node by itself */
