@@ -100,12 +100,17 @@ export class ChannelGate extends ConnectionGate {
     const bytes = this.#isNearLimit(queued) ? queued + this.#builtBytes : queued
     if (!(bytes > this.#limitBytes)) return
     this.#inFlight ??= new BytesInFlight(clock.now(), sentBytes(), queued)
-    if (bytes < leastBytes || stillMs < patienceMs) {
-      const pollMs = Math.ceil(patienceMs / polls)
+    // A held response that fits beside the count takes no step, because the steps are all that protects later bursts. Each such
+    // response therefore waits again, and only for the shortest patience.
+    const fits = this.#held !== undefined && bytes + this.#held.bytes <= maxWriteQueueBytes
+    const waitMs = fits ? patiencesMs[0]! : patienceMs
+    if (bytes < leastBytes || stillMs < waitMs) {
+      const pollMs = Math.ceil(waitMs / polls)
       const nextMs = pollMs + (bytes < leastBytes ? 0 : stillMs)
       this.#cancelPoll = clock.setTimer(pollMs, () => this.#poll(Math.min(bytes, leastBytes), nextMs))
       return
     }
+    if (fits) return
     this.#maxBytes = bytes + (maxWriteQueueBytes - bytes) * queueShare * stepFactor ** ++this.#step
     if (this.#held !== undefined) this.#watch(Infinity, 0)
   }

@@ -21,6 +21,7 @@ export interface MessageChannelPort {
   /**
    * Bytes of this channel that are queued for sending. With it, a store's large results wait for room instead of filling the queue.
    * It is polled while they wait. If it does not fall, they wait at most 3 s in all, and then only `maxWriteQueueBytes` applies.
+   * Apart from that, each result of over half of that limit may wait 50 ms.
    */
   readonly queuedBytes?: () => number
   /**

@@ -92,6 +92,28 @@ t.test('a result that does not fit beside a short queue waits for it, ahead of t
   t.same(order, ['held until 90', 'next'])
 })
 
+t.test('large results that fit beside other traffic wait briefly, and later bursts still wait', async (t) => {
+  let queuedBytes = 900
+  const { gate, clock, waitMs } = gateOf(() => queuedBytes)
+  const heldMs = async (bytes: number) => {
+    const startMs = clock.now()
+    return clock.settle(gate.roomFor(bytes)!.then(() => clock.now() - startMs))
+  }
+  t.same([await heldMs(30_500), await heldMs(30_500)], [51, 51])
+  const waits = []
+  for (queuedBytes of [1_001, 10_000]) waits.push(await waitMs())
+  t.same(waits, [50, 500], 'no step was used up')
+  t.equal(await heldMs(20_000), 51, 'the longer patience of a later step does not apply to each result')
+})
+
+t.test(
+  'a large result that does not fit beside a count that stands still waits through every step',
+  async (t) => {
+    const { gate, clock } = gateOf(() => 2_000)
+    t.equal(await clock.settle(gate.roomFor(30_500)!.then(() => clock.now())), 2_551)
+  },
+)
+
 t.test('a count that throws closes the link', async (t) => {
   const error = new Error('no socket')
   let calls = 0
