@@ -60,7 +60,7 @@ export interface Broker extends AsyncDisposable {
   /**
    * Resolves with the error that stopped the broker, after it has released its resources: BROKER_REGISTRATION_REFUSED,
    * BROKER_REGISTRATION_TIMEOUT, BROKER_STORE_FAILED, BROKER_STORAGE_FAILED, BROKER_STORAGE_MISMATCH, INVARIANT_BROKEN or, with
-   * `isCaughtUp`, BROKER_METADATA_RESTORED. In `shards`, also the failure of the storage. It stays pending after `close`.
+   * `isCaughtUp`, BROKER_METADATA_RESTORED. In `shards`, also the failure of the storage. It stays pending after a `close` in which nothing fails.
    */
   readonly failed: Promise<Error>
 

@@ -124,9 +124,10 @@ export class ClusterBroker implements Broker {
     const directories = this.#directoryAssignments(incarnationId)
     this.#reports = new RepeatedRequest(() => directories.read(store), { clock, logger })
     const readers = this.#readers(directories)
+    const fail = (cause: unknown): void => this.#driver.stop(storeFailed(cause))
     // Validates the readers now, although they start later.
-    void store.follow(readers, { signal: AbortSignal.abort() }).close()
-    void store.failed.then((cause) => this.#driver.stop(storeFailed(cause)))
+    Promise.resolve(store.follow(readers, { signal: AbortSignal.abort() }).close()).catch(fail)
+    store.failed.then(fail, fail)
     this.#driver.start()
     this.#inSyncSets.start()
     this.#records?.start()
@@ -450,11 +451,22 @@ export class ClusterBroker implements Broker {
     this.#stopping.abort()
     this.#reports.close()
     this.#suspensions?.close()
-    await Promise.all([this.#following?.close(), this.#inSyncSets.close(), this.#shards?.close()])
+    await Promise.all([this.#closeFollowing(), this.#inSyncSets.close(), this.#shards?.close()])
     this.#confirmed?.close()
     await this.#records?.close()
     this.#driver.stopped()
     if (this.#error !== undefined) this.#failed.resolve(this.#error)
     this.#closed.resolve()
+  }
+
+  /** A channel that fails here must not keep the broker from releasing its storage. */
+  async #closeFollowing(): Promise<void> {
+    try {
+      await this.#following?.close()
+    } catch (cause) {
+      const err = storeFailed(cause)
+      this.#logger.error({ code: err.code, err }, 'cannot close the feed of metadata')
+      this.#error ??= err
+    }
   }
 }

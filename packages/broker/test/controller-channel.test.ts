@@ -1,3 +1,4 @@
+import { silentLogger } from '@quorate/base'
 import {
   type Controller,
   type ControllerRecord,
@@ -122,4 +123,43 @@ t.test('a channel needs no image before its first change', async (t) => {
   const endPoints = [{ name: 'PLAINTEXT', host: 'localhost', port: 9092 }]
   await using broker = await open({ store, id: 1, endPoints, logDirs: ['directory-1'] })
   await t.resolves(broker.ready())
+})
+
+const cause = new Error('the feed is broken')
+const storeFailed = { code: 'BROKER_STORE_FAILED', cause }
+
+function openOn(store: ControllerChannel) {
+  const endPoints = [{ name: 'PLAINTEXT', host: 'localhost', port: 9092 }]
+  return openBroker({ store, id: 1, endPoints, logDirs: ['directory-1'], logger: silentLogger })
+}
+
+/** A channel whose `follow` returns a `close` that rejects, either with an aborted signal or without one. */
+function failingToClose(isAborted: boolean): ControllerChannel {
+  const store = new SingleBrokerController()
+  const follow = store.follow.bind(store)
+  store.follow = (readers, options) => ({
+    ...follow(readers, options),
+    ...((options?.signal?.aborted === true) === isAborted && { close: () => Promise.reject(cause) }),
+  })
+  return store
+}
+
+t.test('a channel whose `failed` rejects stops the broker', async (t) => {
+  const { promise: failed, reject } = Promise.withResolvers<Error>()
+  await using broker = await openOn(Object.assign(new SingleBrokerController(), { failed }))
+  await broker.ready()
+  reject(cause)
+  t.match(await broker.failed, storeFailed)
+})
+
+t.test('a feed that fails to close at the start stops the broker', async (t) => {
+  await using broker = await openOn(failingToClose(true))
+  t.match(await broker.failed, storeFailed)
+})
+
+t.test('a feed that fails to close at the end is reported, and the broker still closes', async (t) => {
+  const broker = await openOn(failingToClose(false))
+  await broker.ready()
+  await broker.close()
+  t.match(await broker.failed, storeFailed)
 })

@@ -23,7 +23,7 @@ function started(options: Partial<LifecycleDriverOptions> = {}) {
   const controller = {
     register: async () => ({ brokerEpoch: 40 }),
     heartbeat: async (): Promise<object> => ({}),
-    hasQuorum: true,
+    hasQuorum: true as boolean | Error,
   }
   const seen = { offsets: [] as number[], warnings: [] as object[], stops: [] as unknown[], isServing: false }
   const image = { clusterId: 'shop', brokers: new Map() }
@@ -34,7 +34,8 @@ function started(options: Partial<LifecycleDriverOptions> = {}) {
       yield { image }
     },
     barrier: async () => undefined,
-    hasQuorum: async () => controller.hasQuorum,
+    hasQuorum: async () =>
+      controller.hasQuorum instanceof Error ? Promise.reject(controller.hasQuorum) : controller.hasQuorum,
     execute: { registerBroker: () => controller.register() },
     attempt: {
       async heartbeat({ currentMetadataOffset }: { currentMetadataOffset: number }) {
@@ -185,6 +186,21 @@ t.test(
     controller.hasQuorum = true
     await clock.advance(timing.controlledShutdownTimeoutMs - 1_301)
     t.equal(driver.name, 'pending-controlled-shutdown')
+    await clock.advance(1)
+    t.strictSame(seen.stops, [undefined])
+  },
+)
+
+t.test(
+  'a hasQuorum that rejects is logged once, and a controlled shutdown waits for its timeout',
+  async (t) => {
+    const { driver, clock, controller, seen } = await running()
+    const err = new Error('the registry is down')
+    controller.hasQuorum = err
+    driver.beginControlledShutdown()
+    await clock.advance(timing.controlledShutdownTimeoutMs - 1)
+    t.equal(driver.name, 'pending-controlled-shutdown')
+    t.strictSame(seen.warnings, [{ err }])
     await clock.advance(1)
     t.strictSame(seen.stops, [undefined])
   },
