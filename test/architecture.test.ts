@@ -334,6 +334,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'node-lifetime.ts',
     'read-barrier.ts',
     'disk-guard.ts',
+    'time-slice.ts',
     'replica',
     'watch',
     'tables',

@@ -5,6 +5,7 @@ import type { Ordering } from '../../protocol/ordering.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
+import { timeSlice } from '../time-slice.ts'
 import { type Heap, HeapCheck } from './heap-check.ts'
 import type { Trouble } from '../../problems/problem.ts'
 
@@ -162,11 +163,12 @@ export class MemoryGuard {
   #weighSome(terms: Iterator<number, void>): void {
     // The timer holds `terms`, and so the image with which the term began.
     this.#cancel = undefined
-    for (let rows = 0; rows < rowsPerTick; rows++) {
+    const hasRoom = timeSlice(this.#options.clock, rowsPerTick)
+    do {
       const term = terms.next()
       if (term.done === true) return this.#report()
       this.#bytes += term.value
-    }
+    } while (hasRoom())
     this.#cancel = this.#options.clock.setTimer(0, () => this.#weighSome(terms))
   }
 

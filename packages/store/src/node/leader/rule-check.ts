@@ -3,6 +3,7 @@ import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Violation } from '../../state-machine/migrations/stored-values.ts'
 import { unlessDamaged } from '../../client/calls/node-errors.ts'
+import { timeSlice } from '../time-slice.ts'
 
 /** Dependencies of a {@link RuleCheck}. */
 export interface RuleCheckOptions {
@@ -70,11 +71,12 @@ export class RuleCheck {
   #checkSome(rows: Iterator<Violation | undefined, void>): void {
     // The timer holds `rows`, and so an old image.
     this.#cancel = undefined
-    for (let count = 0; count < rowsPerTick; count++) {
+    const hasRoom = timeSlice(this.#options.clock, rowsPerTick)
+    do {
       const { done, value: violation } = unlessDamaged(() => rows.next()) ?? {}
       if (done !== false) return
       if (violation !== undefined) return this.#awaitRepair(violation)
-    }
+    } while (hasRoom())
     this.#cancel = this.#options.clock.setTimer(0, () => this.#checkSome(rows))
   }
 

@@ -18,6 +18,7 @@ import type { CommandExecutor } from '../leader/command-executor.ts'
 import type { Folded } from '../replica/folded.ts'
 import { unlessDamaged } from '../../client/calls/node-errors.ts'
 import { bounds, type Trouble } from '../../problems/problem.ts'
+import { timeSlice } from '../time-slice.ts'
 
 /** Dependencies of a {@link MigrationRunner}. */
 export interface MigrationRunnerOptions {
@@ -126,7 +127,8 @@ export class MigrationRunner {
   async completed(expectsLeader: boolean): Promise<void> {
     const { engine, clock, commandTimeoutMs } = this.#options
     const dueMs = clock.now() + (expectsLeader ? commandTimeoutMs : 0)
-    while (!this.#isStopped && !engine.migrations.convertSome(this.#folded().state)) await sleep(clock, 0)
+    while (!this.#isStopped && !engine.migrations.convertSome(this.#folded().state, timeSlice(clock)))
+      await sleep(clock, 0)
     while (this.#canProgress) {
       const mayLead = this.#term === undefined && clock.now() < dueMs
       if (this.#term?.executor === undefined && !mayLead) return
@@ -194,7 +196,9 @@ export class MigrationRunner {
     let checkMs = clock.now() + departureMs
     while (this.#term === term && this.#isPending) {
       // A variable for the state would keep every old row in memory throughout the rewrite.
-      if (unlessDamaged(() => engine.migrations.convertSome(this.#folded().state)) !== true) {
+      if (
+        unlessDamaged(() => engine.migrations.convertSome(this.#folded().state, timeSlice(clock))) !== true
+      ) {
         await sleep(clock, 0)
         continue
       }

@@ -3,6 +3,7 @@ import { memberFactsOf, recordedSchemaId, storedSchemaIn } from '../../protocol/
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Folded } from '../replica/folded.ts'
 import { warnOfViolation } from '../leader/rule-check.ts'
+import { timeSlice } from '../time-slice.ts'
 
 /** Dependencies of a {@link SchemaGuard}. */
 export interface SchemaGuardOptions {
@@ -34,17 +35,17 @@ export class SchemaGuard {
   verify(): void {
     const { state, memberSchemas } = this.#folded()
     this.#options.engine.schema.assertCompatible(memberSchemas.get(recordedSchemaId))
-    if (!this.#hasVerifiedRows && state.offset > 0) this.#advance(this.#steps(), Infinity)
+    if (!this.#hasVerifiedRows && state.offset > 0) this.#advance(this.#steps(), () => true)
   }
 
   /** Like {@link verify}, if that takes only one short step. @returns whether it did */
   verifyIfShort(): boolean {
-    return this.#advance(this.#steps(), rowsPerTick)
+    return this.#advance(this.#steps())
   }
 
   /** Like {@link verify}, in short steps. It ends early if `signal` aborts. */
   async verifyInSteps(signal?: AbortSignal): Promise<void> {
-    for (const steps = this.#steps(); !this.#advance(steps, rowsPerTick);) {
+    for (const steps = this.#steps(); !this.#advance(steps);) {
       await sleep(this.#options.clock, 0)
       if (this.#hasVerifiedRows || signal?.aborted) return
     }
@@ -98,8 +99,11 @@ export class SchemaGuard {
   }
 
   /** @returns whether `steps` has ended */
-  #advance(steps: Iterator<void>, count: number): boolean {
-    for (let left = count; left > 0; left--) if (steps.next().done === true) return true
-    return false
+  #advance(
+    steps: Iterator<void>,
+    hasRoom: () => boolean = timeSlice(this.#options.clock, rowsPerTick),
+  ): boolean {
+    while (steps.next().done !== true) if (!hasRoom()) return false
+    return true
   }
 }

@@ -6,6 +6,7 @@ import { definitionChanged, type RecordedSchema } from '../../state-machine/migr
 import type { HistoryExport } from '../events/history-export.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type PastRecords, readRecords, type RecordSource } from '../watch/read-records.ts'
+import { timeSlice } from '../time-slice.ts'
 
 /** Where a node reads its stored events. */
 export interface EventSource extends RecordSource {
@@ -41,7 +42,7 @@ export function storedMisfits(
     source.history.isOn && kind === 'event'
       ? inHistory(source, check, range, signal)
       : retained(source, range)
-  return misfitsIn(records, check, () => sleep(source.clock, backgroundPauseMs, signal))
+  return misfitsIn(records, check, source.clock, backgroundPauseMs, signal)
 }
 
 /**
@@ -62,7 +63,7 @@ export async function assertEventsFit(
   const range = { after: 0, until: replica.folded.state.offset }
   const parts = Array.from(check.typeIds, (id) => next.outline[id]!)
   const assertFit = async (records: Records): Promise<void> => {
-    for await (const misfit of misfitsIn(records, check, () => sleep(clock, 0, signal))) {
+    for await (const misfit of misfitsIn(records, check, clock, 0, signal)) {
       const problems = next.schema.packed.eventProblems(stored)
       throw definitionChanged([describeMisfit(misfit), ...problems])
     }
@@ -86,9 +87,11 @@ export async function assertEventsFit(
 async function* misfitsIn(
   stored: Records,
   check: RecordCheck,
-  pause: () => Promise<void>,
+  clock: Clock,
+  pauseMs: number,
+  signal: AbortSignal | undefined,
 ): AsyncGenerator<Misfit, void, undefined> {
-  let count = 0
+  let hasRoom = timeSlice(clock, recordsPerStep)
   for await (const { records, after } of stored) {
     for (const misfit of check.check(records, after)) {
       if (misfit !== undefined) {
@@ -96,7 +99,9 @@ async function* misfitsIn(
         yield misfit
       }
       if (check.typeIds.size === 0) return
-      if (++count % recordsPerStep === 0) await pause()
+      if (hasRoom()) continue
+      await sleep(clock, pauseMs, signal)
+      hasRoom = timeSlice(clock, recordsPerStep)
     }
   }
 }

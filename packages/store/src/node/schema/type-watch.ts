@@ -4,6 +4,7 @@ import { type Doubts, recordCheckOf, type TypedField } from '../../state-machine
 import { PendingRows } from '../../state-machine/migrations/pending-rows.ts'
 import { wrongRowsOf } from '../../state-machine/migrations/stored-values.ts'
 import type { LeaderTerm } from '../leader/leader-term.ts'
+import { timeSlice } from '../time-slice.ts'
 import type { EventTypeGuard } from './event-type-guard.ts'
 import { type EventSource, storedMisfits } from './stored-misfits.ts'
 
@@ -94,7 +95,7 @@ export class TypeWatch {
 
   async #checkRows({ doubts, checked, signal }: Pass): Promise<void> {
     const { replica, clock, logger } = this.#options
-    let count = 0
+    let hasRoom = timeSlice(clock, rowsPerTick)
     for (const [{ slot, shape }, fields] of Map.groupBy(doubts.keys(), ({ handler }) => handler)) {
       if (shape.kind !== 'table' && shape.kind !== 'value') continue
       const { id } = fields[0]!
@@ -103,7 +104,9 @@ export class TypeWatch {
           this.#warned.add(id)
           logger.warn({ code }, warning)
         }
-        if (++count % rowsPerTick === 0) await sleep(clock, 0, signal)
+        if (hasRoom()) continue
+        await sleep(clock, 0, signal)
+        hasRoom = timeSlice(clock, rowsPerTick)
       }
       if (!this.#warned.has(id)) for (const field of fields) checked.set(field, Infinity)
     }

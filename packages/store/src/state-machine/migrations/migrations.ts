@@ -69,10 +69,15 @@ export class Migrations {
     )?.slot.name
   }
 
-  /** Converts and validates some rows of the pending tables, and writes nothing. @returns whether all are converted */
-  convertSome(state: State): boolean {
+  /**
+   * Converts and validates some rows of the pending tables, and writes nothing.
+   *
+   * @param hasRoom - is called after each row, and ends the step early with `false`
+   * @returns whether all are converted
+   */
+  convertSome(state: State, hasRoom?: () => boolean): boolean {
     return this.#pending(state).every(
-      (table) => rowsOf(table, state).convertSome(convertedRows) !== undefined,
+      (table) => rowsOf(table, state).convertSome(convertedRows, hasRoom) !== undefined,
     )
   }
 

@@ -99,10 +99,10 @@ export class PendingRows implements Ordered<Key, AnyRow> {
   }
 
   /** Converts up to `maxRows` of the rows that are not converted yet. @returns undefined if more are left */
-  convertSome(maxRows: number): Conversion | undefined {
+  convertSome(maxRows: number, hasRoom?: () => boolean): Conversion | undefined {
     if (this.#conversion !== undefined) return this.#conversion
     const converter = this.#converter ?? new RowConverter(this.#table, this.#storage)
-    return (this.#conversion = converter.advance(this.contents, maxRows))
+    return (this.#conversion = converter.advance(this.contents, maxRows, hasRoom))
   }
 
   /** Why the migration cannot run, as far as the rows have been converted. */

@@ -59,8 +59,8 @@ export class RowConverter {
     return this.#owners.own
   }
 
-  /** Converts up to `maxRows` rows on the way to `target`. @returns undefined if more are left */
-  advance(target: StoredRows, maxRows: number): Conversion | undefined {
+  /** Converts up to `maxRows` rows on the way to `target`, while `hasRoom` allows. @returns undefined if more are left */
+  advance(target: StoredRows, maxRows: number, hasRoom?: () => boolean): Conversion | undefined {
     const isPaused = !this.#place.keep(this.#latest) && maxRows < Infinity
     for (let left = maxRows; left > 0; left--) {
       if (this.#pass === undefined && this.#done.of === target) return this.#done
@@ -70,6 +70,7 @@ export class RowConverter {
         this.#pass = this.#convert(target)
       }
       if (this.#pass.next().done === true) this.#pass = undefined
+      else if (hasRoom?.() === false) break
     }
     return undefined
   }
