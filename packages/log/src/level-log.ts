@@ -1,4 +1,6 @@
 import type { Batch, Clock, Epoch, EpochStart, HardState, Offset } from '@quorate/base'
+import { onlyOptions } from '@quorate/base/internal'
+import { callOptions } from './call-options.ts'
 import { LogError } from './errors.ts'
 import { endOffsetForEpoch } from './format/epochs.ts'
 import { retentionOffset } from './housekeeping/retention.ts'
@@ -111,6 +113,7 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
 
   append(batches: readonly api.NewBatch[], options?: api.AppendOptions): Promise<Offset[]> {
     return new Promise((resolve, reject) => {
+      onlyOptions('append', options, callOptions.append)
       const request = requests.appendRequest(batches, this.limits.maxBatchBytes, options?.expectedEndOffset)
       const entry = newEntry(this, request, batches, resolve, reject)
       entry.signal = options?.signal
@@ -184,6 +187,7 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
   }
 
   async compact(options?: { readonly everything?: boolean }): Promise<void> {
+    onlyOptions('compact', options, callOptions.compact)
     if (this.#closing !== undefined) throw closedError()
     await this.#parts.engine?.compact(options?.everything === true)
     // Closing ends a pass early.

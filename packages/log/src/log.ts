@@ -113,7 +113,7 @@ export interface TailOptions {
  *
  * Every change is atomic, takes effect in call order, and resolves when it is on disk. Each may throw LOG_CLOSED,
  * LOG_READ_ONLY or LOG_QUEUE_FULL (nothing written), or LOG_FAILED: the log accepts no more writes, and the outcome is
- * unknown until it is reopened.
+ * unknown until it is reopened. A call with an unknown option, or with a signal in place of its options, fails with a TypeError.
  */
 export interface Log extends RaftLog, AsyncDisposable {
   /** What opening the log found. */

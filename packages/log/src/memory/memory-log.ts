@@ -1,5 +1,7 @@
 import { encodedBytes, nextOffset } from '@quorate/base'
 import type { Batch, Clock, Epoch, EpochStart, HardState, Offset } from '@quorate/base'
+import { onlyOptions } from '@quorate/base/internal'
+import { callOptions } from '../call-options.ts'
 import type { BatchHeader } from '../format/batch-check.ts'
 import { endOffsetForEpoch } from '../format/epochs.ts'
 import { encodeBatches } from '../format/wire.ts'
@@ -154,6 +156,7 @@ export class InMemoryLog implements MemoryLog {
 
   append(batches: readonly NewBatch[], options?: AppendOptions): Promise<Offset[]> {
     return new Promise((resolve, reject) => {
+      onlyOptions('append', options, callOptions.append)
       const request = appendRequest(batches, this.#parts.limits.maxBatchBytes, options?.expectedEndOffset)
       this.#submit({ request, payloads: copies(batches), resolve, reject, signal: options?.signal })
     })
@@ -184,7 +187,8 @@ export class InMemoryLog implements MemoryLog {
     await this.#request(replaceRequest(batches, this.#parts.limits.maxBatchBytes), copies(batches))
   }
 
-  async compact(): Promise<void> {
+  async compact(options?: { readonly everything?: boolean }): Promise<void> {
+    onlyOptions('compact', options, callOptions.compact)
     if (this.#closed) throw closedError()
   }
 
@@ -234,6 +238,7 @@ export class InMemoryLog implements MemoryLog {
   }
 
   crash(options: CrashOptions = {}): void {
+    onlyOptions('crash', options, ['keepUnsynced', 'tornTail'])
     if (this.#closed) return
     const writes = this.#takeAll()
     const keep = Math.min(options.keepUnsynced ?? 0, writes.length)
@@ -247,6 +252,7 @@ export class InMemoryLog implements MemoryLog {
   }
 
   failNextWrite(error: Error, options: { readonly persisted?: boolean } = {}): void {
+    onlyOptions('failNextWrite', options, ['persisted'])
     this.#plannedFailure = { error, persisted: options.persisted ?? false }
   }
 

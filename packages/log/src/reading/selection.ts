@@ -1,6 +1,8 @@
 import { inspect } from 'node:util'
 import { nextOffset } from '@quorate/base'
 import type { Batch, Offset } from '@quorate/base'
+import { onlyOptions } from '@quorate/base/internal'
+import { callOptions } from '../call-options.ts'
 import { LogError } from '../errors.ts'
 import type { Tail } from '../storage/tail.ts'
 
@@ -9,6 +11,7 @@ export const defaultMaxReadBytes = 1024 * 1024
 
 /** The byte limit of a read. `Infinity` lifts it. @throws TypeError */
 export function maxBytesOf(options: { readonly maxBytes?: number } | undefined): number {
+  onlyOptions('read', options, callOptions.read)
   const maxBytes: unknown = options?.maxBytes ?? defaultMaxReadBytes
   if (typeof maxBytes === 'number' && maxBytes >= 0) return maxBytes
   throw new TypeError(`read: maxBytes must be a number of at least 0, not ${inspect(maxBytes)}`)

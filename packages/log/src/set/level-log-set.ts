@@ -1,4 +1,5 @@
 import type { Clock, Offset } from '@quorate/base'
+import { onlyOptions } from '@quorate/base/internal'
 import { LogError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import type { Metrics } from '../metrics.ts'
@@ -99,6 +100,8 @@ export class LevelLogSet implements LogSet {
   append(appends: readonly SetAppend[], options?: { readonly signal?: AbortSignal }): Promise<Offset[][]> {
     return new Promise((resolve, reject) => {
       this.#checkOpen()
+      onlyOptions('append', options, ['signal'])
+      for (const append of appends) onlyOptions('append', append, ['log', 'batches', 'expectedEndOffset'])
       if (new Set(appends.map(({ log }) => log)).size < appends.length)
         throw new TypeError('append: a log is listed twice; put its batches into one element')
       const [first, ...others] = appends.map(({ log, batches, expectedEndOffset }) => {

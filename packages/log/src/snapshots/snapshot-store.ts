@@ -6,6 +6,7 @@ import type {
   Snapshots,
   SnapshotWriter,
 } from '@quorate/base'
+import { onlyOptions } from '@quorate/base/internal'
 import { z } from 'zod'
 import { LogError } from '../errors.ts'
 import { continueCrc32c, crc32c } from '../format/checksum.ts'
@@ -120,6 +121,7 @@ export class SnapshotStore implements Snapshots {
     id: SnapshotId,
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<Uint8Array, void, undefined> {
+    onlyOptions('contents', options, ['signal'])
     const snapshot = this.#find(id)
     let checksum = crc32c(encodeHeader(snapshot.info))
     for (let position = 0; position < snapshot.info.bytes;) {

@@ -1,6 +1,8 @@
 import { inspect } from 'node:util'
 import { batchHeaderBytes, encodedBytes } from '@quorate/base'
 import type { Batch, Epoch, HardState, Offset } from '@quorate/base'
+import { onlyOptions } from '@quorate/base/internal'
+import { callOptions } from '../call-options.ts'
 import { LogError } from '../errors.ts'
 import { checkBatch, headersOf, payloadBytesOf } from '../format/batch-check.ts'
 import type { BatchHeader, UnplacedHeader } from '../format/batch-check.ts'
@@ -53,6 +55,7 @@ export type WriteResult = Offset[]
  * @throws LOG_BATCH_INVALID, LOG_BATCH_TOO_LARGE, LOG_OFFSET_OUT_OF_RANGE, LOG_HARD_STATE_INVALID, TypeError
  */
 export function writeRequest(change: LogChange, maxBatchBytes: number): WriteRequest {
+  onlyOptions('write', change, callOptions.write)
   const { truncateTo, batches = [], hardState } = change
   const headers = headersOf(batches, maxBatchBytes)
   const checkpoint = copyCheckpoint(change.checkpoint, maxBatchBytes)
@@ -112,6 +115,7 @@ export function resetRequest(
   options: ResetOptions | undefined,
   maxBatchBytes: number,
 ): WriteRequest {
+  onlyOptions('reset', options, callOptions.reset)
   if (!Number.isInteger(epoch) || epoch < 0 || epoch > 0xffff_ffff) {
     const message = `reset: epoch must be an integer from 0 to 2^32-1, not ${inspect(epoch)}`
     throw new LogError('LOG_BATCH_INVALID', message, { field: 'epoch', found: epoch })

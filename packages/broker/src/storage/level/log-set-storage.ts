@@ -62,7 +62,8 @@ function partitionLog(log: Log): PartitionLog {
     get checkpoint() {
       return log.checkpoint
     },
-    write: (change) => log.write(change),
+    // The log has no reserve, and refuses an option that it does not know.
+    write: ({ usesReserve: _usesReserve, ...change }) => log.write(change),
     setStartOffset: (offset) => log.setStartOffset(offset),
     reset: (offset, checkpoint) => log.reset(offset, 0, { force: true, checkpoint }),
     replace: (batches) => log.replace(batches),
