@@ -9,5 +9,8 @@ export const cacheDirectory = join(import.meta.dirname, '..', '..', 'node_module
  */
 export const bundles: ReadonlyMap<string, string> = new Map([
   ['tap', join(cacheDirectory, 'node_modules', '@tapjs', 'tap.mjs')],
-  ['zod', join(cacheDirectory, 'zod.mjs')],
+  // `pnpm test:newest-zod` brings its own.
+  ...(process.env['QUORATE_TEST_ZOD'] === undefined
+    ? [['zod', join(cacheDirectory, 'zod.mjs')] as const]
+    : []),
 ])
