@@ -1,6 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { within } from '@quorate/base/internal'
-import { errorMessage } from '@quorate/broker/internal'
+import { errorMessage, isInstance, within } from '@quorate/base/internal'
 import { Refusal } from '@quorate/store'
 import { collectRefusalsIn, packValue, TooLargeError } from '@quorate/store/internal'
 import { ProcedureError, ShardError, type ShardErrorCode } from '../errors.ts'
@@ -104,7 +103,8 @@ async function inTime(
 
 /** Reports the error of a run, with its stack. */
 export function failure(name: string, cause: unknown, { metrics, report }: Ports): Uint8Array {
-  const code = cause instanceof ShardError && keptCodes.has(cause.code) ? cause.code : 'SHARD_COMMAND_FAILED'
+  const code =
+    isInstance(cause, ShardError) && keptCodes.has(cause.code) ? cause.code : 'SHARD_COMMAND_FAILED'
   const message = `${name} has failed, and nothing was written: ${errorMessage(cause)}`
   metrics.add('shard_command_errors', 1)
   report(new ProcedureError(name, code, message.slice(0, maxMessageLength), { cause }))

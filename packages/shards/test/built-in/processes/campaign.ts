@@ -1,12 +1,15 @@
-// Runs a definition on real processes: `faults`, `disks` (which mounts small file systems, and so needs root), `size` or `level`.
+// Runs a definition on real processes: `faults`, `disks` (which mounts small file systems, and so needs root), `size`, `level`, `heap`,
+// or `upgrade PATH` with an installed checkout of the last release.
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmSync, statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
+import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '@quorate/testkit'
 import { deploy, ids } from './deployment.ts'
+import { heavyCalls } from './heavy-calls.ts'
 
 const megabyte = 1_000_000
 await using stack = new AsyncDisposableStack()
@@ -42,6 +45,56 @@ const campaigns: Record<string, () => Promise<void>> = {
     console.log('a command that ends its process:', { code, crashes })
   },
 
+  async upgrade() {
+    const release = resolve(process.argv[3]!, 'packages/shards')
+    const folder = `${release}/test/built-in/processes`
+    const { underWrites, elect, replace, client, servers } = await deploy(root, stack, { folder })
+    const [{ connectDefinition }, { service }] = await Promise.all([
+      import(`${release}/src/index.ts`),
+      import(`${folder}/definition.ts`),
+    ])
+    const old = stack.use(
+      connectDefinition(service, { servers: ids.map((id) => servers.get(id)!.task!.listen) }),
+    )
+    const steps = [
+      ...ids.map((id) => [`upgrade ${id}`, () => replace(id, 'SIGTERM')] as const),
+      ['roll 11 back', () => replace(11, 'SIGKILL', folder)] as const,
+      ['upgrade 11 again', () => replace(11, 'SIGKILL')] as const,
+    ]
+    for (const [name, step] of steps) {
+      const work = async () => {
+        await sleep(1_000).then(step)
+        for (let count = 0; count < 9; count++) await elect(count % 3).then(() => sleep(200))
+      }
+      const seen = await underWrites(work, 0, [old, client])
+      const startMs = performance.now()
+      const byNumber = await Promise.all(
+        [0, 1, 2].map((shard) =>
+          client.execute.drop({ shard }, { rows: 0 }).then(
+            () => 'ok',
+            ({ code }) => code,
+          ),
+        ),
+      )
+      console.log(`${name}:`, seen, byNumber, `in ${Math.round(performance.now() - startMs)} ms`)
+      assert.deepEqual(seen.errors, {})
+    }
+  },
+
+  async heap() {
+    const { client, servers } = await deploy(root, stack, { execArgv: ['--max-old-space-size=500'] })
+    for (const [name, , call] of heavyCalls(client)) {
+      const outcome = await call().then(
+        () => 'ok',
+        ({ code }) => code,
+      )
+      // The histogram records a pause at its next tick.
+      await sleep(300)
+      const peaks = await Promise.all(Array.from(servers.values(), (server) => server.call('peaks')))
+      console.log(`${name}: ${outcome}, longest pause ${Math.max(...peaks.map(({ pauseMs }) => pauseMs))} ms`)
+    }
+  },
+
   async disks() {
     for (const id of ids) {
       const path = `${root}/disk-${id}`
@@ -49,7 +102,9 @@ const campaigns: Record<string, () => Promise<void>> = {
       execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=400m', 'tmpfs', path])
       stack.defer(() => void execFileSync('umount', [path]))
     }
-    const { underWrites, client, servers, partitions, healed } = await deploy(root, stack, 128 * megabyte)
+    const { underWrites, client, servers, partitions, healed } = await deploy(root, stack, {
+      minFreeBytes: 128 * megabyte,
+    })
     const leave = (id: number, freeBytes: number) => {
       const { bavail, bsize } = statfsSync(`${root}/disk-${id}`)
       spawnSync('fallocate', ['-l', `${bavail * bsize - freeBytes}`, `${root}/disk-${id}/other`])

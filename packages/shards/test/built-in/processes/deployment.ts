@@ -11,16 +11,29 @@ import type { operations, Task } from './server.ts'
 
 export const ids = [11, 12, 13]
 
+interface Options {
+  readonly minFreeBytes?: number
+  readonly execArgv?: string[]
+  /** The folder with the `server.ts` that the servers run first. */
+  readonly folder?: string
+}
+
 /** Three servers in processes, with default timeouts. The controller and the client run in this one. */
-export async function deploy(root: string, stack: AsyncDisposableStack, minFreeBytes = 1_000_000) {
+export async function deploy(root: string, stack: AsyncDisposableStack, options: Options = {}) {
+  const { minFreeBytes = 1_000_000, execArgv = [], folder = import.meta.dirname } = options
   const peers = { 1: await freeAddress() }
   const path = `${root}/controller`
   const voter = stack.use(await openStore(controller, { id: 1, peers, path, logger: silentLogger }))
   await voter.execute.beginCluster({ clusterId: 'counts' })
   const servers = new Map<number, Process<typeof operations, Task>>()
+  const create = (from: string, task: Task) =>
+    servers.set(
+      task.id,
+      stack.use(new Process(`${from}/server.ts`, `${root}/${task.id}`, { task, execArgv })),
+    )
   for (const id of ids) {
     const task = { id, peers, listen: await freeAddress(), path: `${root}/disk-${id}`, minFreeBytes }
-    servers.set(id, stack.use(new Process(`${import.meta.dirname}/server.ts`, `${root}/${id}`, { task })))
+    create(folder, task)
   }
   await Promise.all(ids.map((id) => servers.get(id)!.start()))
   await voter.execute.createTopics({ topics: [service.topic] })
@@ -49,13 +62,13 @@ export async function deploy(root: string, stack: AsyncDisposableStack, minFreeB
   const acknowledged = new Map(keys.map((key) => [key, { certain: 0, unknown: 0 }]))
 
   /** Increments counters on all shards until `work` ends, and then checks each. */
-  async function underWrites(work: () => Promise<unknown>, pauseMs = 0) {
+  async function underWrites(work: () => Promise<unknown>, pauseMs = 0, clients = [client]) {
     const seen = { increments: 0, errors: {} as Record<string, number>, longestMs: 0 }
     const state = { isOn: true }
-    const callers = keys.map(async (key) => {
+    const callers = keys.map(async (key, index) => {
       for (const counts = acknowledged.get(key)!; state.isOn; await sleep(pauseMs)) {
         const startMs = performance.now()
-        const code = await client.execute.add(key).then(
+        const code = await clients[index % clients.length]!.execute.add(key).then(
           () => undefined,
           (error) => error.code as string,
         )
@@ -74,8 +87,10 @@ export async function deploy(root: string, stack: AsyncDisposableStack, minFreeB
     return seen
   }
 
-  async function restart(id: number, signal: 'SIGKILL' | 'SIGTERM') {
+  /** Restarts a server with the code in the folder `from`. */
+  async function replace(id: number, signal: 'SIGKILL' | 'SIGTERM', from = import.meta.dirname) {
     await servers.get(id)!.kill(signal)
+    create(from, servers.get(id)!.task!)
     await servers.get(id)!.start()
     await healed()
   }
@@ -83,10 +98,10 @@ export async function deploy(root: string, stack: AsyncDisposableStack, minFreeB
   /** Planned elections, a rolling restart, and killed leaders. */
   async function disturb(elections: number, kills: number) {
     for (let count = 0; count < elections; count++) await elect(count % 3).then(() => sleep(100))
-    for (const id of ids) await restart(id, 'SIGTERM')
+    for (const id of ids) await replace(id, 'SIGTERM')
     for (let count = 0; count < kills; count++)
-      await restart(partitions()[count % 3]!.leader, 'SIGKILL').then(() => sleep(500))
+      await replace(partitions()[count % 3]!.leader, 'SIGKILL').then(() => sleep(500))
   }
 
-  return { voter, servers, client, partitions, healed, underWrites, disturb }
+  return { voter, servers, client, partitions, healed, underWrites, elect, replace, disturb }
 }

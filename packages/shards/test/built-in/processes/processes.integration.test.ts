@@ -2,7 +2,9 @@ import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t from 'tap'
+import { codeOf } from '../../support/cluster.ts'
 import { deploy, ids } from './deployment.ts'
+import { heavyCalls } from './heavy-calls.ts'
 
 const timeout = 240_000
 
@@ -11,6 +13,13 @@ t.test('elections, restarts and a killed leader give the callers no error', { ti
   const { underWrites, disturb } = await deploy(t.testdir(), stack)
   const { increments, errors } = await underWrites(() => disturb(6, 1), 20)
   t.strictSame([increments > 0, errors], [true, {}])
+})
+
+t.test('no input or result ends a server with a heap of 500 MiB', { timeout }, async (t) => {
+  await using stack = new AsyncDisposableStack()
+  const { client, servers } = await deploy(t.testdir(), stack, { execArgv: ['--max-old-space-size=500'] })
+  for (const [name, outcome, call] of heavyCalls(client)) t.equal(await codeOf(call()), outcome, name)
+  t.ok(ids.every((id) => servers.get(id)!.isOpen))
 })
 
 const skip = spawnSync('prlimit', ['--version']).status !== 0 && 'needs prlimit'
