@@ -31,11 +31,30 @@ function variant(keepsDefault: (schema: Schema) => boolean): Variant {
       return copySchema(filled, { checks: [...(defOf(filled).checks ?? []), ...(def.checks ?? [])] })
     }
     const changes = mappedChildren(schema, map)
-    if (def.type === 'record' || 'catchall' in changes) return refusingProto(copySchema(schema, changes))
-    if (def.type === 'object') changes['catchall'] = z.never()
+    if (def.type === 'array') changes['element'] = aborting(changes['element'] as Schema)
+    if (takesAnyKey(schema)) return refusingProto(copySchema(schema, changes))
+    if (def.type === 'object') changes['catchall'] ??= z.never()
     return Object.keys(changes).length === 0 ? schema : copySchema(schema, changes)
   })
   return map
+}
+
+const abortAtIssue = z.check(({ issues }) => {
+  if (issues.length > 0) Object.assign(issues[0]!, { continue: false })
+})
+
+/** zod continues after a failed check such as `min`, and a value has no limit in elements. A million issues would exhaust the heap. */
+function aborting(item: Schema): Schema {
+  const copy = copySchema(item, { checks: [...(defOf(item).checks ?? []), abortAtIssue] })
+  return takesAnyKey(item) ? refusingProto(copy) : copy
+}
+
+function takesAnyKey(schema: Schema): boolean {
+  const def = defOf(schema)
+  return (
+    def.type === 'record' ||
+    (def.type === 'object' && def.catchall !== undefined && defOf(def.catchall).type !== 'never')
+  )
 }
 
 /** Changes a copy of a schema that takes any key. zod would drop `__proto__`, which cannot be stored. */

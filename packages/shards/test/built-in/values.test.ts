@@ -141,6 +141,19 @@ t.test('a row may have a million elements', async (t) => {
   t.equal((reread(z.array(z.int()), Array(1_000_000).fill(0)) as number[]).length, 1_000_000)
 })
 
+t.test('an array is checked up to its first invalid item, in a new and in a stored value', async (t) => {
+  let checks = 0
+  const word = z.string().refine(() => ++checks < 0)
+  const words = Array(1_000).fill('')
+  t.throws(() => reread(z.array(word), words), { ...invalid, message: /at \[0\]/ })
+  t.equal(checks, 1)
+  t.throws(
+    () => reread(z.unknown(), [{ words }, { words }], z.array(z.object({ words: z.array(word) }))),
+    invalid,
+  )
+  t.equal(checks, 3, 'a read tries again without the named formats')
+})
+
 t.test('two asynchronous refinements leave no unhandled rejection', async (t) => {
   const schema = z
     .int()

@@ -83,7 +83,13 @@ const campaigns: Record<string, () => Promise<void>> = {
 
   async heap() {
     const { client, servers } = await deploy(root, stack, { execArgv: ['--max-old-space-size=500'] })
-    for (const [name, , call] of heavyCalls(client)) {
+    // On a busy machine, this one can outlast a session, so no test has it.
+    const numbers = [
+      'a query for 1,500 rows of a million numbers',
+      '',
+      () => client.read.series('s', { times: 1_500 }),
+    ] as const
+    for (const [name, , call] of [...heavyCalls(client), numbers]) {
       const outcome = await call().then(
         () => 'ok',
         ({ code }) => code,

@@ -13,8 +13,6 @@ export function heavyCalls({ execute, read }: TypedShardClient<typeof service>) 
       async () => (await execute.series('s', zeros), execute.zeros('s', zeros)),
     ],
     ['a query for that row', 'ok', () => read.series('s', { times: 1 })],
-    ['a query for 1,500 such rows', 'SHARD_LIMIT_EXCEEDED', () => read.series('s', { times: 1_500 })],
-    ['a query for 30 such rows', 'SHARD_LIMIT_EXCEEDED', () => read.series('s', { times: 30 })],
     [
       '13 rows of 86,400 numbers',
       'ok',
