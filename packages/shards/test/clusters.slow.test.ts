@@ -91,7 +91,10 @@ t.test('with clusterId, a client uses no other cluster, not even at its first ca
   await early!.write(shard, 'a')
   await replaceAll()
   for (const client of [early!, late!])
-    await t.rejects(client.write(shard, 'b'), { code: 'SHARD_UNAVAILABLE', message: /another cluster/ })
+    await t.rejects(client.write(shard, 'b'), {
+      code: 'SHARD_UNAVAILABLE',
+      message: /another cluster.*connect a new client/,
+    })
   t.equal(staging.contents()[0], '')
   t.throws(() => connect({ clusterId: 1 }), TypeError)
 })
