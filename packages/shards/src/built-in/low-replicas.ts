@@ -1,12 +1,12 @@
 import { within } from '@quorate/base/internal'
 import type { PartitionName } from '@quorate/broker/internal'
-import { configByTopic, type Partition } from '@quorate/controller'
+import type { Partition } from '@quorate/controller'
 import { addressOfEndPoint } from '@quorate/controller/internal'
-import { Refusal } from '@quorate/store'
 import { Declined, ShardError } from '../errors.ts'
 import { keyOf } from '../format/keys.ts'
 import { roomApi } from '../protocol/command-apis.ts'
 import type { Host } from '../server/extension.ts'
+import { minimumOf, partitionOf, type Resignations } from './resignations.ts'
 
 /** What a server has said about its disk. */
 interface Room {
@@ -29,13 +29,15 @@ const leaveMs = 1_000
  */
 export class LowReplicas {
   readonly #host: Host
+  readonly #resignations: Resignations
   readonly #isOwnLow: () => Promise<boolean>
   readonly #rooms = new Map<number, Room>()
   /** By the replica's key, for `leaveMs`. */
   readonly #leaving = new Map<string, { readonly brokerId: number; readonly untilMs: number }>()
 
-  constructor(host: Host, isOwnLow: () => Promise<boolean>) {
+  constructor(host: Host, resignations: Resignations, isOwnLow: () => Promise<boolean>) {
     this.#host = host
+    this.#resignations = resignations
     this.#isOwnLow = isOwnLow
   }
 
@@ -46,7 +48,7 @@ export class LowReplicas {
    * @throws SHARD_UNAVAILABLE if this leader has resigned
    */
   check(name: PartitionName): Promise<string | undefined> | undefined {
-    const isr = this.#partition(name)?.isr ?? []
+    const isr = partitionOf(this.#host, name)?.isr ?? []
     const asking = isr.flatMap((id) => this.#refresh(id) ?? [])
     const mustWait = isr.some((id) => this.#isLow(id) || this.#rooms.get(id)!.atMs === -Infinity)
     return mustWait ? Promise.all(asking).then(() => this.#decide(name)) : undefined
@@ -54,7 +56,7 @@ export class LowReplicas {
 
   /** @throws SHARD_DISK_FULL */
   checkWritten(name: PartitionName, brokerId: number): void {
-    const partition = this.#isLow(brokerId) ? this.#partition(name) : undefined
+    const partition = this.#isLow(brokerId) ? partitionOf(this.#host, name) : undefined
     if (partition === undefined) return
     if (!partition.isr.includes(brokerId)) return this.#checkReturn(partition, brokerId)
     if (this.#nextToLeave(partition) !== brokerId || this.#leaver(name) !== undefined) return
@@ -65,12 +67,12 @@ export class LowReplicas {
   /** A member of the ISR needs a copy in each leader epoch, but one that is leaving would then return at once. @throws SHARD_DISK_FULL */
   async checkCopy(name: PartitionName, brokerId: number): Promise<void> {
     if (this.#leaver(name) === brokerId) throw isLow(brokerId)
-    if (this.#partition(name)?.isr.includes(brokerId) !== false) return
+    if (partitionOf(this.#host, name)?.isr.includes(brokerId) !== false) return
     await this.#refresh(brokerId)
     // The members may have filled or freed their disks since the last command.
     if (this.#isLow(brokerId))
-      await Promise.all((this.#partition(name)?.isr ?? []).flatMap((id) => this.#refresh(id) ?? []))
-    const partition = this.#partition(name)
+      await Promise.all((partitionOf(this.#host, name)?.isr ?? []).flatMap((id) => this.#refresh(id) ?? []))
+    const partition = partitionOf(this.#host, name)
     if (partition !== undefined && this.#isLow(brokerId)) this.#checkReturn(partition, brokerId)
   }
 
@@ -78,11 +80,11 @@ export class LowReplicas {
   #checkReturn(partition: Partition, brokerId: number): void {
     const { isr } = partition
     const isFull = isr.some((id) => this.#isLow(id)) && this.#nextToLeave(partition) === undefined
-    if (!isFull && isr.length >= this.#minimumOf(partition)) throw isLow(brokerId)
+    if (!isFull && isr.length >= minimumOf(this.#host, partition)) throw isLow(brokerId)
   }
 
   async #decide(name: PartitionName): Promise<string | undefined> {
-    const partition = this.#partition(name)
+    const partition = partitionOf(this.#host, name)
     const low = partition?.isr.filter((id) => this.#isLow(id)) ?? []
     if (partition === undefined || low.length === 0) return undefined
     const next = this.#nextToLeave(partition)
@@ -97,31 +99,10 @@ export class LowReplicas {
 
   /** @returns whether the controller has changed the partition, for this reason or another */
   async #resign(partition: Partition): Promise<boolean> {
-    const { id, store, clock, brokerEpoch, report } = this.#host
-    const { topicId, partitionId, leaderEpoch, partitionEpoch, isr } = partition
-    const newIsrWithEpochs = isr.flatMap((brokerId) => (brokerId === id ? [] : { brokerId }))
-    const wanted = { partitionIndex: partitionId, leaderEpoch, partitionEpoch, newIsrWithEpochs }
-    const topics = [{ topicId, partitions: [{ ...wanted, resigns: true as const }] }]
-    const ask = async (): Promise<boolean> => {
-      const answer = await store.attempt.alterPartition({
-        brokerId: id,
-        brokerEpoch: brokerEpoch() ?? -1,
-        topics,
-      })
-      if (answer instanceof Refusal) throw answer
-      const { error } = answer.topics[0]!.partitions[0] as { readonly error?: string }
-      if (['NEW_LEADER_ELECTED', 'FENCED_LEADER_EPOCH', 'INVALID_UPDATE_VERSION'].includes(error!))
-        return true
-      throw new Error(error)
-    }
-    const asked = ask().catch((cause: unknown) => {
-      report(
-        new ShardError('SHARD_DISK_FULL', 'the leader cannot resign, and refuses commands that put', {
-          cause,
-        }),
-      )
-      return false
-    })
+    const { id, clock } = this.#host
+    const others = partition.isr.filter((member) => member !== id)
+    const reason = { code: 'SHARD_DISK_FULL', message: 'its disk is below minFreeBytes' } as const
+    const asked = this.#resignations.resign(partition, others, reason)
     const hasChanged = await within(clock, leaveMs, asked, false)
     // The reads must not wait for the controller in every round.
     if (!hasChanged) this.#beginLeaving(partition, id)
@@ -132,7 +113,7 @@ export class LowReplicas {
   #nextToLeave(partition: Partition): number | undefined {
     const { isr, leader } = partition
     const low = isr.filter((id) => this.#isLow(id))
-    if (isr.length - low.length < Math.max(2, this.#minimumOf(partition))) return undefined
+    if (isr.length - low.length < Math.max(2, minimumOf(this.#host, partition))) return undefined
     return low.find((id) => id !== leader) ?? low[0]
   }
 
@@ -172,15 +153,6 @@ export class LowReplicas {
 
   #isLow(id: number): boolean {
     return this.#rooms.get(id)?.isLow === true
-  }
-
-  #partition({ topicId, partitionId }: PartitionName): Partition | undefined {
-    return this.#host.store.image.partitions.get([topicId, partitionId])
-  }
-
-  #minimumOf({ topicId }: Partition): number {
-    const { image } = this.#host.store
-    return Number(configByTopic(image, 'min.insync.replicas')(image.topics.get(topicId)!.name))
   }
 }
 

@@ -21,6 +21,7 @@ import { Executor } from './executor.ts'
 import { revision } from './format.ts'
 import { LowReplicas } from './low-replicas.ts'
 import { OwnRoom } from './own-room.ts'
+import { Resignations } from './resignations.ts'
 import { TableStorage } from './table-storage.ts'
 
 /** Options of {@link serveDefinition}: those of {@link ServeShardsOptions}, without the six for a storage of your own. */
@@ -123,7 +124,8 @@ interface Parts {
 }
 
 function commandsOf({ storage, rows, room, executor }: Parts, host: Host): Commands {
-  const lowReplicas = new LowReplicas(host, () => room.isLow())
+  const resignations = new Resignations(host)
+  const lowReplicas = new LowReplicas(host, resignations, () => room.isLow())
   return {
     async prepare(partition, requests) {
       const checking = lowReplicas.check(partition)
@@ -138,6 +140,7 @@ function commandsOf({ storage, rows, room, executor }: Parts, host: Host): Comma
     },
     checkWritten: (partition, brokerId) => lowReplicas.checkWritten(partition, brokerId),
     checkCopy: (partition, brokerId) => lowReplicas.checkCopy(partition, brokerId),
+    handOver: (partition, storedBy, hang) => resignations.handOver(partition, storedBy, hang),
     fail: host.fail,
   }
 }

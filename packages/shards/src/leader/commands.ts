@@ -17,6 +17,14 @@ export interface Commands {
   checkWritten(partition: PartitionName, brokerId: number): void
   /** @throws SHARD_DISK_FULL if the follower must get no copy now */
   checkCopy(partition: PartitionName, brokerId: number): Promise<void>
+  /**
+   * The leader's own write of a group hangs. It leaves the shard to the members of the ISR that have stored that group, if they can take
+   * writes without it. It logs its errors, and never rejects.
+   *
+   * @param hang - describes the write, for the log
+   * @returns whether it has asked the controller, which may have refused
+   */
+  handOver(partition: PartitionName, storedBy: readonly number[], hang: string): Promise<boolean>
   /** Fails the whole storage at once. */
   fail(cause: unknown): void
 }

@@ -12,6 +12,7 @@ import { CatchUp } from './catch-up.ts'
 import type { Commands } from './commands.ts'
 import { type LeaderPorts, outcomeUnknown, unavailable } from './leader-ports.ts'
 import type { RequestQueue, Response, Waiting, WaitingWrite } from './request-queue.ts'
+import type { WriteWatch } from './write-watch.ts'
 
 /** The responses, the writes and the copies of a shard wait for a round's reads. */
 const minReadsMs = 100
@@ -33,6 +34,7 @@ export class Round {
   readonly #replica: Replica
   readonly #partition: PartitionName
   readonly #queue: RequestQueue
+  readonly #writeWatch: WriteWatch
   readonly #ports: LeaderPorts
   /** Undefined until the shard server has called `apply`. */
   #term: Term | undefined
@@ -44,6 +46,8 @@ export class Round {
   #startMs = 0
   /** The leader's own write of a group of commands, which runs while the group is sent. */
   #ownWrite: Promise<void> | undefined
+  /** The followers that have stored its group. */
+  readonly #storedBy: number[] = []
   #isAbandoned = false
   #hasTakenRequests = false
   #isConfirmed = false
@@ -52,6 +56,7 @@ export class Round {
     replica: Replica,
     partition: PartitionName,
     queue: RequestQueue,
+    writeWatch: WriteWatch,
     ports: LeaderPorts,
     overheadMs: number,
   ) {
@@ -59,6 +64,7 @@ export class Round {
     this.#replica = replica
     this.#partition = partition
     this.#queue = queue
+    this.#writeWatch = writeWatch
     this.#ports = ports
   }
 
@@ -134,11 +140,12 @@ export class Round {
           : undefined
       resolve({ previous, group })
       if (group === undefined) return
-      await replica.stored.apply([group], 'leader').catch((error: unknown) => {
+      const written = replica.stored.apply([group], 'leader').catch((error: unknown) => {
         // The followers may have this position, which the next group would get too.
         commands.fail(error)
         throw error
       })
+      await this.#writeWatch.watch(written, this.#storedBy)
     })
     this.#ownWrite.catch(reject)
     return promise
@@ -229,6 +236,7 @@ export class Round {
         position,
         this.#ports,
       ).remainingGroups()
+    this.#storedBy.push(follower.brokerId)
     this.#isConfirmed ||= isInSync(follower)
     if (this.#writes.length > 0) commands()?.checkWritten(this.#partition, follower.brokerId)
   }

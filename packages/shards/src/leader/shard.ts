@@ -11,6 +11,7 @@ import { importPiece } from './import.ts'
 import type { LeaderPorts } from './leader-ports.ts'
 import { type Caller, RequestQueue, type Response } from './request-queue.ts'
 import { responseOf, Round } from './round.ts'
+import { WriteWatch } from './write-watch.ts'
 
 /** A local replica, with what it does while it leads. The shard server refuses each round while it does not. */
 export class Shard {
@@ -19,6 +20,7 @@ export class Shard {
   readonly copies: Copies
   readonly #ports: LeaderPorts
   readonly #queue: RequestQueue
+  readonly #writeWatch: WriteWatch
   #running: Promise<void> | undefined
   #round: Round | undefined
   #overheadMs = 0
@@ -33,6 +35,7 @@ export class Shard {
     this.partition = partition
     this.#ports = ports
     this.#queue = new RequestQueue(ports)
+    this.#writeWatch = new WriteWatch(partition, ports)
     this.copies = new Copies(replica, ports, () => {
       this.#needsRound = true
       this.leadershipChanged()
@@ -111,6 +114,7 @@ export class Shard {
   /** A call holds the replica, so no round looks at the queue. */
   held(): void {
     this.#queue.dropAbandoned()
+    this.#writeWatch.held()
   }
 
   /** Resolves when no request waits. */
@@ -127,7 +131,14 @@ export class Shard {
     do {
       const wasNeeded = this.#needsRound
       this.#needsRound = this.#isWoken = false
-      const round = new Round(this.replica, this.partition, this.#queue, this.#ports, this.#overheadMs)
+      const round = new Round(
+        this.replica,
+        this.partition,
+        this.#queue,
+        this.#writeWatch,
+        this.#ports,
+        this.#overheadMs,
+      )
       this.#round = round
       const hasSucceeded = await round.run()
       this.#overheadMs = round.overheadMs
