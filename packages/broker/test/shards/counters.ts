@@ -23,6 +23,7 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
   /** Awaited at the start of each copy. */
   copying: (from: number, follower: ShardFollower) => unknown = () => undefined
   readonly #serverOptions: Partial<ShardServerOptions>
+  readonly #hangs = new Map<number, PromiseWithResolvers<void>>()
 
   constructor(cluster: TestCluster, serverOptions: Partial<ShardServerOptions> = {}) {
     super(cluster)
@@ -100,10 +101,26 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
     return this.servers.get(id)!
   }
 
+  /** The server's writes wait, in any role, until the returned function is called or the server is killed. */
+  hang(id: number) {
+    const hang = this.#hangs.get(id) ?? Promise.withResolvers<void>()
+    this.#hangs.set(id, hang)
+    return () => {
+      if (this.#hangs.get(id) === hang) this.#hangs.delete(id)
+      hang.resolve()
+    }
+  }
+
+  override kill(id: number) {
+    const killed = super.kill(id)
+    this.hang(id)()
+    return killed
+  }
+
   increment(id: number, mark: string, shard = 0, signal?: AbortSignal) {
     const { counters } = this.disks.get(id)!
     return this.servers.get(id)!.write(this.partitions[shard]!, {
-      apply: () => counters.set(shard, (counters.get(shard) ?? '') + mark).get(shard)!,
+      apply: () => this.#write(id, () => counters.set(shard, (counters.get(shard) ?? '') + mark).get(shard)!),
       send: (follower) => this.#send(id, follower, 'write', (own) => own + mark),
       signal,
     })
@@ -125,6 +142,10 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
     return this.disks.get(id)!.counters.get(shard) ?? ''
   }
 
+  #write<Result>(id: number, write: () => Result) {
+    return this.#hangs.get(id)?.promise.then(write) ?? write()
+  }
+
   /** A request that has left arrives, however late, at whichever process then has the follower's id. */
   async #send(
     from: number,
@@ -141,7 +162,9 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
     if (server === undefined || this.isolated.has(from) || this.isolated.has(to))
       throw new Error('unreachable')
     await server.accept(token, ({ partitionId }) =>
-      this.disks.get(to)!.counters.set(partitionId, change(this.valueOn(to, partitionId))),
+      this.#write(to, () =>
+        this.disks.get(to)!.counters.set(partitionId, change(this.valueOn(to, partitionId))),
+      ),
     )
     await this.transit(to, from, 'response')
     await this.cluster.frozen.get(from)

@@ -23,7 +23,10 @@ export async function repair(context: Context): Promise<void> {
   system.firewall.clear()
   slow.clear()
   for (const { disturbances } of system.storages.values()) disturbances.repair()
-  for (const database of system.databases.values()) database.isLow = false
+  for (const database of system.databases.values()) {
+    database.isLow = false
+    database.release()
+  }
   clients.onlyRead = undefined
   if (profile.minimum === 2) await restoreMinimum(context)
   for (const id of ids) await machines.start(id)

@@ -27,7 +27,8 @@ export interface DiskPorts extends Observer {
 }
 
 interface Hang extends PromiseWithResolvers<void> {
-  readonly key: string
+  /** Undefined for every replica. */
+  readonly key: string | undefined
   /** Undefined for every method. */
   readonly method: string | undefined
   readonly when: 'before' | 'after'
@@ -52,8 +53,8 @@ export class Disturbances {
     this.#ports = ports
   }
 
-  /** Holds the calls of a replica, before or after their effect. @returns a function that releases them */
-  hang(key: string, method?: string): () => void {
+  /** Holds the calls of one replica or of all, before or after their effect. @returns a function that releases them */
+  hang(key: string | undefined, method?: string): () => void {
     const when = this.#ports.random.pick(['before', 'after'] as const)
     const hang = { key, method, when, ...Promise.withResolvers<void>() }
     this.#hangs.add(hang)
@@ -91,7 +92,7 @@ export class Disturbances {
     const { clock, random, faults, count, trace } = this.#ports
     if (this.#isDead) return
     for (const hang of this.#hangs) {
-      if (hang.key !== key || hang.when !== when || (hang.method ?? method) !== method) continue
+      if ((hang.key ?? key) !== key || hang.when !== when || (hang.method ?? method) !== method) continue
       count('hung storage calls')
       trace?.(`${method} of ${key} hangs ${when} its effect`)
       await hang.promise

@@ -92,5 +92,8 @@ export const tableRules: Readonly<Record<string, readonly Edit[]>> = {
     [source('client/calls'), 'if (doubted === undefined) throw error', 'throw error'],
   ],
   'tables: an error after a group was sent fails the storage': [[round, 'commands.fail(error)', ';']],
+  'tables: a leader whose own write hangs resigns': [
+    [source('leader/shard'), 'this.#writeWatch.held()', ';'],
+  ],
   'tables: the leader acknowledges after its own write': [[round, 'await this.#ownWrite', ';']],
 }

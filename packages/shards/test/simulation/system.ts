@@ -118,7 +118,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       this.#observer.count('kills')
       this.#observer.trace?.(`machine ${machine} is killed`)
       this.storages.get(machine)!.disturbances.kill()
-      Object.assign(this.databases.get(machine) ?? {}, { isDead: true })
+      this.databases.get(machine)?.kill()
       this.wires.kill(machine)
       this.cluster.network.kill(this.cluster.process(machine).host)
     }

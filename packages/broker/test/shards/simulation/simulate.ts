@@ -4,6 +4,7 @@ import { seededRandom } from '@quorate/base/testing'
 import { Counters } from '../counters.ts'
 import { Clients } from './clients.ts'
 import type { FaultContext, Faults } from './faults/fault.ts'
+import { hangs } from './faults/hangs.ts'
 import { erasures, losses } from './faults/losses.ts'
 import { minimums, restoreMinimum } from './faults/minimum.ts'
 import { moves } from './faults/moves.ts'
@@ -21,6 +22,7 @@ const faults: Faults<Context> = {
   repair,
   repairAgain: repair,
   ...outages,
+  ...hangs,
   ...moves,
   ...erasures,
   ...losses,

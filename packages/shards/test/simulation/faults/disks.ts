@@ -1,18 +1,24 @@
 import assert from 'node:assert/strict'
 import type { Faults, Target } from '../../../../broker/test/shards/simulation/faults/fault.ts'
+import { endHangLater } from '../../../../broker/test/shards/simulation/faults/hangs.ts'
 import { keyOf } from '../../../src/format/keys.ts'
 import type { Context } from '../context.ts'
 
-/** It ends by itself, because an orderly stop waits for it. */
-function hang({ system, random }: Context, { machine, shard }: Target): void {
+function hang(context: Context, { machine, shard }: Target): void {
+  const { system, random } = context
   const method = random.pick([undefined, undefined, 'apply', 'apply', 'query', 'chunk', 'commit'])
   const release = system.storages.get(machine)!.disturbances.hang(keyOf(system.partitions[shard]!), method)
-  system.cluster.clock.setTimer(random.between(500, random.pick([3_000, 12_000])), release)
+  endHangLater(context, release)
 }
 
 /** Storages that stop working, and lose nothing that they have acknowledged. */
 export const disks: Faults<Context> = {
   hang,
+  /** No replica of the server finishes an `apply`. */
+  hangDisk(context, { machine, shard }) {
+    endHangLater(context, context.system.storages.get(machine)!.disturbances.hang(undefined, 'apply'))
+    context.clients.send(shard, 4)
+  },
   async closeBesideHang(context, target) {
     const { run, machines, clients, random } = context
     hang(context, target)

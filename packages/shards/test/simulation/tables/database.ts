@@ -9,9 +9,10 @@ const checksumBytes = 4
 export class SimulatedDatabase extends MemoryDatabase {
   /** The next write throws, before or after its effect. */
   failing: 'after' | 'before' | undefined
-  isDead = false
   isLow = false
   readonly #disk: Disk
+  #hang: (PromiseWithResolvers<void> & { readonly when: 'after' | 'before' }) | undefined
+  #isDead = false
 
   constructor(disk: Disk) {
     super((disk.rows ??= new Map()))
@@ -31,16 +32,35 @@ export class SimulatedDatabase extends MemoryDatabase {
     return [...this.rows.keys()].some((key) => /^\d/.test(key) && !used.has(key.slice(0, key.indexOf('/'))))
   }
 
+  /** Holds every write, before or after its effect, as a sync that does not return. Reads continue. @returns a function that ends it */
+  hang(when: 'after' | 'before'): () => void {
+    const hang = (this.#hang ??= { when, ...Promise.withResolvers<void>() })
+    return () => void (this.#hang === hang && this.release())
+  }
+
+  release(): void {
+    this.#hang?.resolve()
+    this.#hang = undefined
+  }
+
+  /** A killed process changes nothing any more. */
+  kill(): void {
+    this.#isDead = true
+    this.release()
+  }
+
   override async write(lists: readonly (readonly Effect[])[]) {
+    if (this.#hang?.when === 'before') await this.#hang.promise
     const { failing } = this
     this.failing = undefined
-    if (this.isDead || failing === 'before') throw new Error('ENOSPC')
+    if (this.#isDead || failing === 'before') throw new Error('ENOSPC')
     void super.write(lists)
     const generations = this.#generations
     for (const [row] of lists.flat()) {
       const [, key] = /^(?:replica|version)\/(.*)/.exec(row) ?? []
       if (key !== undefined) this.#mirror(key, generations.get(key))
     }
+    if (this.#hang?.when === 'after') await this.#hang.promise
     if (failing === 'after') throw new Error('EIO')
   }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Faults, Target } from '../../../../broker/test/shards/simulation/faults/fault.ts'
+import { endHangLater } from '../../../../broker/test/shards/simulation/faults/hangs.ts'
 import { keyOf } from '../../../src/format/keys.ts'
 import { type Context, ids } from '../context.ts'
 
@@ -27,6 +28,13 @@ export const tableFaults: Faults<Context> = {
       assert(/LevelDB/.test(error.message) || machines.running(target.id).length > 1, `failed with ${error}`)
     }
     await restart(context, target)
+  },
+  /** All replicas of a server share one queue of writes. Sometimes a second disk hangs too. */
+  hangDisk(context, { machine, shard }) {
+    const { system, clients, random } = context
+    for (const one of random.chance(0.8) ? [machine] : [machine, random.pick([...system.servers.keys()])])
+      endHangLater(context, system.databases.get(one)!.hang(random.pick(['before', 'after'] as const)))
+    clients.send(shard, 4)
   },
   /** A group has been sent when the leader's write of it fails, although the next write would succeed. */
   async damageReplica(context, target) {

@@ -1,6 +1,8 @@
+import assert from 'node:assert/strict'
 import { sleep } from '@quorate/base'
 import { keyOf } from '../../../src/format/keys.ts'
 import { healed, type Scenarios, served, write } from '../scenarios/scenario.ts'
+import { maxLagMs } from '../system.ts'
 
 const needs = { mayLose: false }
 
@@ -47,6 +49,24 @@ export const tableScenarios: Scenarios = {
       await served(context, () => clients.write(0))
       await run.settle(written)
       wires.intercept = () => undefined
+    },
+  },
+  /** The leader's disk hangs, and each of its shards must serve again long before it returns. */
+  hungLeader: {
+    needs,
+    async run(context, leader) {
+      const { run, system, clients, random } = context
+      const release = system.databases.get(leader)!.hang(random.pick(['before', 'after'] as const))
+      for (const shard of [0, 1]) {
+        let mark: string | undefined
+        void clients.write(shard, clients.patient).then((written) => (mark = written))
+        assert(await run.within(2 * maxLagMs, () => mark !== undefined), 'stall: a hung disk holds a shard')
+      }
+      const isBack = (): boolean => system.partitions.slice(0, 2).some(({ isr }) => isr.includes(leader))
+      assert(!(await run.within(3 * maxLagMs, isBack)), 'a server whose disk hangs is in an ISR')
+      await served(context, () => clients.read(0))
+      release()
+      await healed(context)
     },
   },
   /** The followers store a group whose write fails on the leader, and another command waits for the same position. */
