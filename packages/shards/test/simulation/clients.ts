@@ -9,10 +9,11 @@ import {
 } from '../../src/format/snapshot-stream.ts'
 import { connectShards, type ShardClient, type ShardName } from '../../src/index.ts'
 import { History, type Operation } from './history.ts'
+import { drawMark, nameOf } from './marks.ts'
 import type { Observer } from './observer.ts'
 import { padding } from './storage.ts'
 import type { Lists } from './system.ts'
-import { chunksOf, connectLists, marksIn } from './tables/definition.ts'
+import { chunksOf, connectLists, drawKeys, marksIn } from './tables/definition.ts'
 
 type Client = ShardClient<string, number, null, string[]>
 
@@ -57,6 +58,8 @@ export class Clients {
   readonly #observer: Observer
   readonly #all: Client[] = []
   readonly #histories: History[] = []
+  /** With tables, the key of each shard's calls. */
+  readonly #keys: readonly string[]
   #serial = 0
   #pausedUntilMs = Infinity
   #isClosed = false
@@ -64,6 +67,7 @@ export class Clients {
   constructor(run: Run<Lists>, machines: readonly number[], observer: Observer) {
     this.#run = run
     this.#observer = observer
+    this.#keys = run.system.hasTables ? drawKeys(run.random) : []
     this.shards = [...run.system.names.keys()]
     this.writer = this.connect(machines, { isCutFrom: (machine) => machine === this.onlyRead })
     this.reader = this.connect(machines.toReversed())
@@ -89,7 +93,9 @@ export class Clients {
       random,
     }
     const client = (
-      system.hasTables ? connectLists(options, random, () => this.refusalShare) : connectShards(options)
+      system.hasTables
+        ? connectLists(options, this.#keys, random, () => this.refusalShare)
+        : connectShards(options)
     ) as Client
     this.#all.push(client)
     return client
@@ -111,7 +117,7 @@ export class Clients {
 
   /** @returns its mark */
   async write(shard: number, client = this.writer, signal = this.#drawSignal()): Promise<string | undefined> {
-    const mark = `m${++this.#serial}`
+    const mark = drawMark(this.#run.random, ++this.#serial)
     const length = await this.#record('write', shard, [mark], (name) => client.write(name, mark, { signal }))
     return length === undefined ? undefined : mark
   }
@@ -152,9 +158,9 @@ export class Clients {
 
   /** A backup of several pieces, whose marks no other import has. */
   variantOf({ header, marks: originals }: Backup, shard = 0): Backup {
-    const marks = originals.map(() => `m${++this.#serial}`)
+    const marks = originals.map(() => drawMark(this.#run.random, ++this.#serial))
     const chunks = this.#run.system.hasTables
-      ? chunksOf(shard, marks)
+      ? chunksOf(shard, this.#keys[shard]!, marks)
       : marks.map((mark) => Buffer.from(mark))
     return { header, marks, pieces: encodeSnapshot(header, [padding, ...chunks]) }
   }
@@ -180,7 +186,7 @@ export class Clients {
   ): Promise<Result | undefined> {
     const { count, trace } = this.#observer
     const history = this.historyOf(shard)
-    const name = `${kind} ${kind === 'write' ? marks[0] : ++this.#serial} of shard ${shard}`
+    const name = `${kind} ${kind === 'write' ? nameOf(marks[0]!) : ++this.#serial} of shard ${shard}`
     const operation = history.begin(name, marks)
     trace?.(`${name} begins`)
     history.pending += 1

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { nameOf } from './marks.ts'
 
 /** A write, an import, a read or an export. */
 export interface Operation {
@@ -74,7 +75,8 @@ export class History {
     )
     for (const list of [final, ...this.#operations.map((operation) => operation.list ?? [])]) {
       assert(new Set(list).size === list.length, 'a write is applied twice')
-      for (const mark of list) if (!allowed.has(mark)) assert.fail(`the refused write ${mark} has appeared`)
+      for (const mark of list)
+        if (!allowed.has(mark)) assert.fail(`the refused write ${nameOf(mark)} has appeared`)
     }
   }
 
@@ -98,7 +100,8 @@ export class History {
         )
       assert(length >= seenBefore, `${name} is stale`)
       for (const mark of this.#orphans.slice(0, orphansBefore))
-        if ((places.get(mark) ?? -1) >= length) assert.fail(`${mark} has appeared after ${name} missed it`)
+        if ((places.get(mark) ?? -1) >= length)
+          assert.fail(`${nameOf(mark)} has appeared after ${name} missed it`)
     }
   }
 }

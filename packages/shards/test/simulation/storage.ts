@@ -4,6 +4,7 @@ import { decodeVersion } from '../../src/format/version.ts'
 import type { ShardInstallation, ShardReplica, ShardStorage } from '../../src/index.ts'
 import { MemoryStorage, type Stored } from '../support/memory-storage.ts'
 import { type DiskPorts, Disturbances } from './disturbances.ts'
+import { nameOf } from './marks.ts'
 
 type Replica = ShardReplica<string, number, null, string[]>
 
@@ -88,7 +89,7 @@ export class SimulatedStorage implements ShardStorage<string, number, null, stri
     }
     const apply: Replica['apply'] = async (changes, version, revision) => {
       const marks = hasTables ? [] : changes
-      trace?.(`applies [${marks.join()}] to ${key} at ${decodeVersion(version).position.join()}`)
+      trace?.(`applies [${marks.map(nameOf).join()}] to ${key} at ${decodeVersion(version).position.join()}`)
       onApplied(marks)
       if (!this.isFailing) return replica.apply(changes, version, revision)
       this.fail()

@@ -1,8 +1,10 @@
 /** The simulation's lists of marks, as a definition. */
+import assert from 'node:assert/strict'
 import { randomId } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import { refuse } from '@quorate/store'
 import { packValue, unpackValue } from '@quorate/store/internal'
+import { drawText } from '@quorate/testkit'
 import { z } from 'zod'
 import { shardOf } from '../../../src/built-in/definition.ts'
 import { type Effect, encodeEffects, encodeHead, headRow } from '../../../src/built-in/format.ts'
@@ -19,10 +21,14 @@ import {
 
 export const shardCount = 4
 const marks = shardTable('marks', z.string(), { scope: 'shard' })
-const lengths = shardTable('lengths', z.int(), { scope: 'shard' })
-const keyAt = (index: number): string => String(index).padStart(6, '0')
+const lengths = shardTable('lengths', z.int())
+const keyAt = (index: number, mark: string): string => String(index).padStart(6, '0') + mark
 const listOf = async (tx: { marks: ShardTableReader<z.ZodString> }) =>
-  (await tx.marks.range()).map(([, mark]) => mark)
+  (await tx.marks.range()).map(([row, mark], index) => {
+    // The server logs it, which fails the seed.
+    assert(row === keyAt(index, mark) && tx.marks.get(row) === mark, 'a row differs from what was stored')
+    return mark
+  })
 
 export const lists = defineShards({
   name: 'lists',
@@ -32,11 +38,11 @@ export const lists = defineShards({
     append: shardCommand(
       { marks, lengths },
       { mark: z.string(), parity: z.int().optional() },
-      (tx, input) => {
-        const length = tx.lengths.get('') ?? 0
+      (tx, input, { key }) => {
+        const length = tx.lengths.get(key) ?? 0
         if (length % 2 === input.parity) return refuse('parity')
-        tx.marks.set(keyAt(length), input.mark)
-        tx.lengths.set('', length + 1)
+        tx.marks.set(keyAt(length, input.mark), input.mark)
+        tx.lengths.set(key, length + 1)
         return length + 1
       },
     ),
@@ -45,12 +51,24 @@ export const lists = defineShards({
   queries: { list: shardQuery({ marks }, {}, listOf) },
 })
 
-const candidates = Array.from({ length: 50 }, (_, index) => `${index}`)
-const keys = candidates.map((_, shard) => candidates.find((key) => shardOf(key, shardCount) === shard)!)
+/** Draws a key for each shard. Every group contains it, so half are short enough for several groups to fit a seed's small limits. */
+export function drawKeys(random: SeededRandom): string[] {
+  return Array.from({ length: shardCount }, (_, shard) => {
+    const maxBytes = random.pick([12, 1_024])
+    for (;;) {
+      const key = drawText(random, maxBytes)
+      if (shardOf(key, shardCount) === shard) return key
+    }
+  })
+}
 
-/** @param refusalShare - of the writes that may be refused */
+/**
+ * @param keys - of each shard's calls
+ * @param refusalShare - of the writes that may be refused
+ */
 export function connectLists(
   options: ConnectShardsOptions,
+  keys: readonly string[],
   random: SeededRandom,
   refusalShare: () => number,
 ): Omit<ShardClient<string, number, null, string[]>, 'shardCount'> {
@@ -75,11 +93,11 @@ export function marksIn(rows: readonly Effect[]): string[] {
 }
 
 /** The chunks of an export of this shard. */
-export function chunksOf(shard: number, list: readonly string[]): Uint8Array[] {
+export function chunksOf(shard: number, key: string, list: readonly string[]): Uint8Array[] {
   const rows: Effect[] = [
     [headRow, encodeHead({ name: 'lists', shard, shards: shardCount, floorMs: 0 })],
-    ['lengths/', packValue(list.length)],
-    ...list.map((mark, index): Effect => [`marks/${keyAt(index)}`, packValue(mark)]),
+    [`lengths/${key}`, packValue(list.length)],
+    ...list.map((mark, index): Effect => [`marks/${keyAt(index, mark)}`, packValue(mark)]),
   ]
   return rows.map((row) => new Uint8Array(encodeEffects([row])))
 }
