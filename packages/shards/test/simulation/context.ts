@@ -1,8 +1,9 @@
 import type { FaultContext } from '../../../broker/test/shards/simulation/faults/fault.ts'
 import { restoreMinimum } from '../../../broker/test/shards/simulation/faults/minimum.ts'
 import type { Clients } from './clients.ts'
+import type { Disk } from './disk.ts'
 import type { Profile } from './profile.ts'
-import type { Disk, Lists } from './system.ts'
+import type { Lists } from './system.ts'
 
 export const ids = [11, 12, 13, 14]
 

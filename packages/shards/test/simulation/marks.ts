@@ -5,10 +5,9 @@ import { drawText } from '@quorate/testkit'
 const maxMarkBytes = 1_018
 /** Most marks are short, because a seed's small limits must hold several, and each read returns all. */
 const shortBytes = 6
-const longShare = 0.04
 
 /** Draws text that ends with `serial`. A mark that is cut short is therefore no valid one. */
-export function drawMark(random: SeededRandom, serial: number): string {
+export function drawMark(random: SeededRandom, serial: number, longShare = 0.04): string {
   const name = `m${serial}`
   return drawText(random, random.chance(longShare) ? maxMarkBytes - name.length : shortBytes) + name
 }

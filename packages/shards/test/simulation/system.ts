@@ -1,14 +1,16 @@
 import { errorCode, type Logger, raceSignal } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
-import type { BrokerOptions, DeltaPublisher, DiskLabel } from '@quorate/broker'
+import type { BrokerOptions, DeltaPublisher } from '@quorate/broker'
 import { ShardedSystem } from '../../../broker/test/shards/sharded-system.ts'
 import type { TestCluster } from '../../../broker/test/support/cluster.ts'
 import { withDefinition } from '../../src/built-in/serve-definition.ts'
 import { keyOf } from '../../src/format/keys.ts'
 import { compareVersions, type ShardName, type ShardService } from '../../src/index.ts'
+import type { Disk as LockedDisk } from '../../src/server/disk.ts'
 import { serveOn } from '../../src/server/serve-shards.ts'
 import { Firewall } from '../support/firewall.ts'
 import { change, query, type Stored } from '../support/memory-storage.ts'
+import { type Disk, lockDisk } from './disk.ts'
 import type { DiskFaults } from './disturbances.ts'
 import type { Observer } from './observer.ts'
 import type { Profile } from './profile.ts'
@@ -19,13 +21,6 @@ import { WallClocks } from './wall-clocks.ts'
 import { Wires } from './wires.ts'
 
 export const maxLagMs = 600
-
-export interface Disk {
-  label?: DiskLabel
-  readonly replicas: Map<string, Stored>
-  /** Of the built-in storage. */
-  rows?: Map<string, Uint8Array>
-}
 
 /** Servers of the package, whose shards are lists of marks. */
 export class Lists extends ShardedSystem<ShardService, Disk> {
@@ -163,9 +158,13 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       hasTables: this.hasTables,
       onApplied: (marks) => marks.forEach((mark) => this.applied.add(mark)),
     })
-    const writeLabel = async (label: DiskLabel): Promise<void> => {
-      disk.label = label
-      await this.labelling()
+    const diskAt = async (): Promise<LockedDisk> => {
+      const locked = await lockDisk(disk)
+      return {
+        label: locked.label,
+        writeLabel: async (label) => void (await Promise.all([locked.writeLabel(label), this.labelling()])),
+        close: () => locked.close().then(() => storage.unlock()),
+      }
     }
     const { limits, maxCopiesPerFollower } = this.#profile
     const publish: DeltaPublisher['publish'] = async (_, { signal }) =>
@@ -188,7 +187,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     if (defined !== undefined) storage.inner = defined.options.storage as SimulatedStorage
     const opening = serveOn<unknown, unknown>(
       { ...(defined?.options ?? { ...common, change, query, failed: storage.failed }), storage },
-      async () => ({ label: disk.label, writeLabel, close: async () => storage.unlock() }),
+      diskAt,
       limits,
       defined?.extension,
     )

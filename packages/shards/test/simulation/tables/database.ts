@@ -1,6 +1,6 @@
 import { decodeHead, type Effect, headRow, receiptPrefix, type Row } from '../../../src/built-in/format.ts'
 import { MemoryDatabase } from '../../support/memory-database.ts'
-import type { Disk } from '../system.ts'
+import type { Disk } from '../disk.ts'
 import { marksIn } from './definition.ts'
 
 const checksumBytes = 4

@@ -22,7 +22,7 @@ import {
 export const shardCount = 4
 const marks = shardTable('marks', z.string(), { scope: 'shard' })
 const lengths = shardTable('lengths', z.int())
-const keyAt = (index: number, mark: string): string => String(index).padStart(6, '0') + mark
+export const keyAt = (index: number, mark: string): string => String(index).padStart(6, '0') + mark
 const listOf = async (tx: { marks: ShardTableReader<z.ZodString> }) =>
   (await tx.marks.range()).map(([row, mark], index) => {
     // The server logs it, which fails the seed.
