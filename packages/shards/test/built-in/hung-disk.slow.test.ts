@@ -119,20 +119,35 @@ t.test('one follower suffices if the minimum is 1', async (t) => {
   t.strictSame(service.partition.isr, [12])
 })
 
-t.test('a resignation that fails is reported with its cause, and repeated', async (t) => {
-  const { service, client, lines, hang } = await open(t)
+/** The next requests of server 11 to change a partition fail. */
+function failResignations(service: Service, failures: number) {
   const { store } = service.servers.get(11)!
   const { attempt } = store
-  let failures = 3
   const alterPartition: typeof attempt.alterPartition = (...all) =>
     failures-- > 0 ? Promise.reject(new Error('no controller')) : attempt.alterPartition(...all)
   Object.defineProperty(store, 'attempt', { value: { ...attempt, alterPartition } })
+}
+
+t.test('a resignation that fails is reported with its cause, and repeated', async (t) => {
+  const { service, client, lines, hang } = await open(t)
+  failResignations(service, 3)
   hang([11])
   const callMs = await msOf(async () => t.equal(await client.execute.add('k'), 1))
   t.ok(callMs < maxLagMs + 4_000, `${callMs} ms`)
   t.match(lines, [
     /^SHARD_STORAGE_FAILED: .*marks-0 cannot resign, although its own write has run for .*: no controller$/,
     /has resigned/,
+  ])
+})
+
+t.test('a resignation for a full disk names that cause instead', async (t) => {
+  const { service, client, lines } = await open(t)
+  failResignations(service, 1)
+  service.freeBytes.set(11, 1_000)
+  await until(async () => (await codeOf(client.execute.add('k'))) === 'ok' && service.partition.leader !== 11)
+  t.match(lines, [
+    /^SHARD_DISK_FULL: .*marks-0 cannot resign, although its disk is below minFreeBytes: no controller$/,
+    /^SHARD_DISK_FULL: .*marks-0 has resigned, because its disk is below minFreeBytes$/,
   ])
 })
 
