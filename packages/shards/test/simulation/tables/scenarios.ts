@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict'
 import { sleep } from '@quorate/base'
 import { keyOf } from '../../../src/format/keys.ts'
+import type { Context } from '../context.ts'
 import { healed, type Scenarios, served, write } from '../scenarios/scenario.ts'
 import { maxLagMs } from '../system.ts'
 
 const needs = { mayLose: false }
+
+/** The topic may be deleted next, and the history then has only what a client has seen. */
+const observe = (context: Context): Promise<unknown> => served(context, () => context.clients.read(0))
 
 /** The history shows a command that has run again, or that is lost. */
 export const tableScenarios: Scenarios = {
@@ -20,6 +24,7 @@ export const tableScenarios: Scenarios = {
         await write(context, 1)
       }
       await run.pass(2_500)
+      await observe(context)
     },
   },
   lateAfterExpiry: {
@@ -31,6 +36,7 @@ export const tableScenarios: Scenarios = {
       system.clocks.advanceAll(100_000)
       await write(context, 1)
       await run.pass(2_500)
+      await observe(context)
     },
   },
   /** The first attempt takes effect, and its receipt expires before the repeat arrives. */
@@ -49,6 +55,7 @@ export const tableScenarios: Scenarios = {
       await served(context, () => clients.write(0))
       await run.settle(written)
       wires.intercept = () => undefined
+      await observe(context)
     },
   },
   /** The leader's disk hangs, and each of its shards must serve again long before it returns. */
@@ -64,7 +71,7 @@ export const tableScenarios: Scenarios = {
       }
       const isBack = (): boolean => system.partitions.slice(0, 2).some(({ isr }) => isr.includes(leader))
       assert(!(await run.within(3 * maxLagMs, isBack)), 'a server whose disk hangs is in an ISR')
-      await served(context, () => clients.read(0))
+      await observe(context)
       release()
       await healed(context)
     },
