@@ -76,7 +76,9 @@ for (const when of ['before', 'after'])
 t.test('each shard of a hung server moves at its first write, and serves queries until then', async (t) => {
   const three = defineShards({ name: 'marks', shards: 3, commands, queries })
   const { service, client, hang, release } = await open(t, {}, three)
-  const keys = [0, 1, 2].map((shard) => [...'abcdefghijklmnop'].find((key) => shardOf(key, 3) === shard)!)
+  const keys = [0, 1, 2].map((shard) =>
+    'abcdefghijklmnop'.split('').find((key) => shardOf(key, 3) === shard)!,
+  )
   const [early, late, queried] = keys as [string, string, string]
   const ledByHung = () => service.partitions.map(({ leader }) => leader === 11)
   for (const key of keys) await client.execute.add(key)

@@ -17,7 +17,7 @@ import { keyAt, lists, marksIn } from '../tables/definition.ts'
 
 /** A storage, and how it represents marks. */
 interface Subject {
-  start(): Promise<{ storage: ShardStorage; close(): unknown }>
+  start(): Promise<{ storage: ShardStorage; close: () => unknown }>
   changeOf(mark: string, index: number): unknown
   marksOf(chunk: Uint8Array): string[]
 }
@@ -27,12 +27,13 @@ const hex = (bytes: Uint8Array | null | undefined) => bytes && Buffer.from(bytes
 
 function tablesOn(databaseAt: Parameters<typeof withDefinition>[2], path: string): Subject {
   const metrics = { set: () => undefined, add: () => undefined }
-  const host = { clock: systemClock, logger: silentLogger, metrics, report: t.error, fail: t.error }
+  const fail = (error: Error) => void t.error(error)
+  const host = { clock: systemClock, logger: silentLogger, metrics, report: fail, fail }
   return {
     async start() {
       const { options, extension } = withDefinition(lists, { path, minFreeBytes: 0 } as never, databaseAt)
-      const { close } = await extension.open(host as unknown as Host)
-      return { storage: options.storage, close }
+      const opened = await extension.open(host as unknown as Host)
+      return { storage: options.storage, close: () => opened.close() }
     },
     changeOf: (mark, index) =>
       new Uint8Array(encodeEffects([[`marks/${keyAt(index, mark)}`, packValue(mark)] satisfies Effect])),

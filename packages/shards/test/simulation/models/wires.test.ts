@@ -14,7 +14,7 @@ async function outcomesOn(client: Transport, server: Transport, firstAddress: st
   const random = seededRandom(seed)
   const outcomes: string[] = []
   const codeOf = (error: Error & { code?: unknown }) =>
-    error.name === 'AbortError' ? 'aborted' : `${error.code}`
+    error.name === 'AbortError' ? 'aborted' : String(error.code)
   let arrival: PromiseWithResolvers<void> | undefined
   const handler: RequestHandler = async (frame, { signal }) => {
     if (arrival === undefined) return [Buffer.from('echo '), Buffer.from(frame)]
@@ -53,7 +53,8 @@ async function outcomesOn(client: Transport, server: Transport, firstAddress: st
 for (let seed = 1; seed <= 3; seed++)
   t.test(`without faults, the simulator's wires behave as TCP does, with seed ${seed}`, async (t) => {
     const cluster = { network: memoryNetwork(), frozen: new Map(), clock: systemClock }
-    const observer = { violate: t.fail, count: (fault: string) => void t.fail(fault), trace: undefined }
+    const fail = (fault: string) => void t.fail(fault)
+    const observer = { violate: fail, count: fail, trace: undefined }
     const wires = new Wires(cluster as unknown as TestCluster, seededRandom(seed), new Set(), observer)
     const endOf = (machine: number) => new Firewall().around(machine, wires.transport(machine))
     const real = await outcomesOn(tcp(), tcp(), '127.0.0.1:0', seed)
