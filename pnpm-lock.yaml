@@ -194,6 +194,9 @@ importers:
       aws4fetch:
         specifier: ^1.0.20
         version: 1.0.20
+      classic-level:
+        specifier: 3.0.0
+        version: 3.0.0
       cli-table3:
         specifier: ^0.6.5
         version: 0.6.5

@@ -6,7 +6,7 @@ import { defineShards, shardCommand, type ShardRange, type ShardTable, shardTabl
 import { Service } from './service.ts'
 
 function objectStore(scope?: ShardTable['scope']) {
-  const objects = shardTable('objects', z.int(), scope && { scope })
+  const objects = shardTable("objects", z.int(), scope && { scope })
   const row = { row: z.string() }
   const commands = {
     put: shardCommand({ objects }, row, (tx, input) => tx.objects.set(input.row, 1)),
