@@ -283,7 +283,7 @@ export class Round {
 /** Serializes a result at once, because the storage may change or reuse it. */
 export function responseOf(result: unknown, { resultBytes }: Limits): Response | Error {
   try {
-    const bytes = packValue(result)
+    const bytes = packValue(result, resultBytes)
     if (bytes.length <= resultBytes) return { bytes }
     throw new RangeError(`it has ${bytes.length} bytes, and the limit is ${resultBytes}`)
   } catch (cause) {

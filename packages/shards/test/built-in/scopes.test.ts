@@ -6,7 +6,7 @@ import { defineShards, shardCommand, type ShardRange, type ShardTable, shardTabl
 import { Service } from './service.ts'
 
 function objectStore(scope?: ShardTable['scope']) {
-  const objects = shardTable("objects", z.int(), scope && { scope })
+  const objects = shardTable('objects', z.int(), scope && { scope })
   const row = { row: z.string() }
   const commands = {
     put: shardCommand({ objects }, row, (tx, input) => tx.objects.set(input.row, 1)),
@@ -35,8 +35,11 @@ t.test('by default, a call reaches the row of its key, whatever its text, and no
   for (const key of ['', 'a/b', '写真😀'.repeat(100)]) {
     await execute.put(key, { row: key })
     t.equal(await execute.get(key, { row: key }), 1)
-    for (const call of [execute.put, execute.get, execute.remove])
-      await t.rejects(call(key, { row: `${key}/1` }), outside(/scope: 'prefix'.*scope: 'shard'/))
+    for (const name of ['put', 'get', 'remove'] as const)
+      await t.rejects(
+        () => execute[name](key, { row: `${key}/1` }),
+        outside(/scope: 'prefix'.*scope: 'shard'/),
+      )
     await t.rejects(execute.list(key), outside(/scope: 'prefix'/))
     await execute.remove(key, { row: key })
   }

@@ -202,7 +202,7 @@ function instanceToWire(value: object, depth: number, use: Use): unknown {
 }
 
 function take(bytes: number): void {
-  if ((packing.room -= bytes) < 0) throw new TooLargeError()
+  if ((packing.room -= bytes) < 0) throw new TooLargeError('it has more bytes than its limit')
 }
 
 function wellFormed(text: string): string {
