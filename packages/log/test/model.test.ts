@@ -1,4 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict'
+import { join } from 'node:path'
+import { seededRandom } from '@quorate/base/testing'
+import { drawText } from '@quorate/testkit'
 import * as fc from 'fast-check'
 import t from 'tap'
 import { createLogSet, nextOffset, openLogSet } from '../src/index.ts'
@@ -8,7 +11,6 @@ import { FaultyDatabase } from './faulty-database.ts'
 
 // Random calls go to three logs of a set and to three logs in memory, which share no storage code. They must agree.
 
-const names = ['a', 'b', 'c']
 const limits = { segmentBytes: 700, maxChunkBytes: 300, maxWriteBatches: 6 }
 
 /** Draws an integer below its argument. */
@@ -81,10 +83,21 @@ async function everything(set: LogSet, end: Log, after = 0): Promise<SetBatch[]>
   return found
 }
 
-async function run(draw: Draw): Promise<void> {
+/** Three names of up to 254 bytes. One is the beginning of another. */
+function drawNames(draw: Draw): string[] {
+  const random = seededRandom(draw(2 ** 31))
+  const first = drawText(random, 253)
+  const names = [first, first + drawText(random, 254 - Buffer.byteLength(first), 1), drawText(random, 254, 4)]
+  return new Set(names).size === 3 ? names : drawNames(draw)
+}
+
+/** @param path - where the set is on LevelDB; without it, the set is on a database in memory, which also crashes */
+async function run(draw: Draw, path?: string): Promise<void> {
+  const names = drawNames(draw)
   let database = new FaultyDatabase()
-  await createLogSet({ database })
-  let set = await openLogSet({ database, ...limits })
+  const place = () => (path === undefined ? { database } : { path })
+  await createLogSet(place())
+  let set = await openLogSet({ ...place(), ...limits })
   for (const name of [...names, 'end']) await set.create(name)
   const openAll = (): Promise<Log[]> => Promise.all([...names, 'end'].map((name) => set.open(name)))
   let logs = await openAll()
@@ -106,7 +119,9 @@ async function run(draw: Draw): Promise<void> {
         draw(2) === 0 ? await crashed(database) : database,
       ]
       await set.close()
-      set = await openLogSet({ database: (database = copy), ...limits })
+      database = copy
+      set = await openLogSet({ ...place(), ...limits })
+      deepStrictEqual((await set.names()).toSorted(), [...names, 'end'].toSorted())
       logs = await openAll()
       deepStrictEqual(
         logs.map((log) => log.segments.map(({ endOffset }) => endOffset)),
@@ -140,4 +155,9 @@ t.test('logs of a set agree with logs in memory through random calls, compaction
     run((below) => (numbers.next().value as number) % below),
   )
   await t.resolves(fc.assert(property, { seed: 1, numRuns: Number(process.env['RUNS'] ?? 12) }))
+})
+
+t.test('logs of a set on LevelDB agree with logs in memory through random calls and restarts', async (t) => {
+  const random = seededRandom(1)
+  await t.resolves(run((below) => random.upTo(below), join(t.testdir(), 'set')))
 })
