@@ -16,3 +16,11 @@ t.test('an event index in LevelDB finds keys of every length and script, also af
     await storage.close()
   }
 })
+
+t.test('it lists a key whatever character follows the prefix', async (t) => {
+  const storage = await openLevelStorage(t.testdir())
+  const keys = ['p ', 'p \0', 'p é', 'p \u{10FFFF}', 'p \u{10FFFF}x']
+  await storage.write(new Map(['p', ...keys, 'p!'].map((key) => [key, Uint8Array.of(1)])))
+  t.strictSame(await storage.keys!('p '), keys)
+  await storage.close()
+})

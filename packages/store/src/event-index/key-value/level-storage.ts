@@ -41,11 +41,12 @@ function storageOn(database: Level<string, Uint8Array>): IndexStorage {
       }
     },
     getMany: (keys) => database.getMany(keys).catch(rethrow),
-    keys: (prefix) =>
-      database
-        .keys({ gte: prefix, lt: `${prefix}\u{10ffff}` })
-        .all()
-        .catch(rethrow),
+    async keys(prefix) {
+      const gte = Buffer.from(prefix)
+      // No UTF-8 has this byte, whereas a key may continue with the last character of Unicode.
+      const lt = Buffer.concat([gte, Buffer.of(0xff)])
+      return (await database.keys({ gte, lt, keyEncoding: 'buffer' }).all().catch(rethrow)).map(String)
+    },
     write(entries) {
       const batch = database.batch()
       for (const [key, value] of entries) batch.put(key, value)
