@@ -125,7 +125,8 @@ class MemoryPartitionLog implements PartitionLog {
   }
 
   async offsetForTimestamp(timestampMs: number): Promise<Offset | undefined> {
-    return this.#batches.find((batch) => batch.timestampMs >= timestampMs)?.baseOffset
+    const found = this.#batches.find((batch) => batch.timestampMs >= timestampMs)
+    return found && Math.max(found.baseOffset, this.startOffset)
   }
 
   offsetForSize(bytes: number): Offset {

@@ -47,7 +47,7 @@ export interface PartitionLog {
   read(from: Offset, maxBytes: number, isAnnounced?: boolean): Promise<readonly Batch[]>
   /** Announces a likely read, which the log may begin now. It never throws. @returns false if the storage has no room for more */
   expectRead?(from: Offset, maxBytes: number): boolean
-  /** The offset of the first batch whose time is at or after `timestampMs`. */
+  /** The offset of the first batch whose time is at or after `timestampMs`, or the start offset if that lies inside it. */
   offsetForTimestamp(timestampMs: number): Promise<Offset | undefined>
   /** A start offset that leaves at least `bytes` in the log, and not much more. */
   offsetForSize(bytes: number): Offset

@@ -44,6 +44,8 @@ for (const [kind, prepare] of Object.entries(kinds)) {
       5,
       undefined,
     ])
+    await log.setStartOffset(1)
+    t.equal(await log.offsetForTimestamp(0), 1)
   })
 
   t.test(`${kind}: a truncation, a new start offset and a replacement last`, async (t) => {
