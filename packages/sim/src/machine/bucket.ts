@@ -6,12 +6,23 @@ import type { Bucket } from '@quorate/store'
 export function bucketOf(
   objects: Map<string, Uint8Array>,
   send: <Result>(request: () => Result) => Promise<Result>,
+  onStored?: (name: string) => void,
 ): Bucket {
+  const about = <Result>(name: string, request: () => Result): Promise<Result> =>
+    validName.test(name) ? send(request) : Promise.reject(invalid(name))
   return {
-    put: (name, bytes) => send(() => void objects.set(name, bytes)),
-    get: (name) => send(() => objects.get(name)),
-    delete: (name) => send(() => void objects.delete(name)),
+    put(name, given) {
+      // The caller may reuse its buffer before the request arrives.
+      const bytes = new Uint8Array(given)
+      return about(name, () => {
+        objects.set(name, bytes)
+        onStored?.(name)
+      })
+    },
+    get: (name) => about(name, () => objects.get(name)),
+    delete: (name) => about(name, () => void objects.delete(name)),
     async *list(folder, { after = '' } = {}) {
+      if (!validName.test(folder.slice(0, -1))) throw invalid(folder)
       for (let last = after; ;) {
         const isNext = (name: string): boolean => name.startsWith(folder) && name > last
         const page = await send(() => [...objects.keys()].filter(isNext).toSorted().slice(0, pageNames))
@@ -24,6 +35,13 @@ export function bucketOf(
 }
 
 const pageNames = 20
+
+/** What `directoryBucket` and `s3Bucket` accept. */
+const validName = /^[a-z0-9-]+(?:\/[a-z0-9-]+)*$/
+
+function invalid(name: string): TypeError {
+  return new TypeError(`${JSON.stringify(name)} is not a valid name`)
+}
 
 /** An object store that fails, delays and repeats requests, and is sometimes away. */
 export class SimulatedBucket {
@@ -53,12 +71,11 @@ export class SimulatedBucket {
 
   /** The bucket as one process reaches it. */
   on(clock: Clock): Bucket {
-    const put: Bucket['put'] = (name, bytes) =>
-      this.#send(clock, () => {
-        this.objects.set(name, bytes)
-        this.everStored.add(name)
-      })
-    return { ...bucketOf(this.objects, (request) => this.#send(clock, request)), put }
+    return bucketOf(
+      this.objects,
+      (request) => this.#send(clock, request),
+      (name) => this.everStored.add(name),
+    )
   }
 
   #send<Result>(clock: Clock, request: () => Result): Promise<Result> {

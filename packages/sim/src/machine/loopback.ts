@@ -1,4 +1,5 @@
-import type { Connection, OutgoingFrame, RequestHandler, Transport } from '@quorate/transport'
+import { type Connection, type RequestHandler, type Transport, TransportError } from '@quorate/transport'
+import { bytesOf } from './frame.ts'
 
 /** A transport within one process, whose frames take no time. */
 export function loopback(): Transport {
@@ -22,13 +23,12 @@ function connectionTo(remoteAddress: string, handler: RequestHandler): Connectio
   const context = { peer: { remoteAddress: 'client', trust() {}, disconnect: close }, signal: ended.signal }
   return {
     remoteAddress,
-    request: async (frame) => bytesOf(await handler(bytesOf(frame), context)),
+    async request(frame) {
+      if (ended.signal.aborted) throw new TransportError('TRANSPORT_CLOSED', 'the connection is closed')
+      return bytesOf(await handler(bytesOf(frame), context))
+    },
     closed,
     close,
     [Symbol.asyncDispose]: close,
   }
-}
-
-function bytesOf(frame: OutgoingFrame): Uint8Array {
-  return new Uint8Array(frame instanceof Uint8Array ? frame : Buffer.concat(frame))
 }

@@ -8,6 +8,7 @@ import {
   TransportError,
 } from '@quorate/transport'
 import { largeResultBytes, responseGate } from '@quorate/transport/internal'
+import { bytesOf } from './frame.ts'
 import type { Channel } from './network.ts'
 import { type ResponseQueue, responseQueues } from './response-queues.ts'
 
@@ -101,8 +102,4 @@ export function networkTransport(
 
 function disconnected(): TransportError {
   return new TransportError('TRANSPORT_DISCONNECTED', 'the connection was reset')
-}
-
-export function bytesOf(frame: OutgoingFrame): Uint8Array {
-  return new Uint8Array(frame instanceof Uint8Array ? frame : Buffer.concat(frame))
 }

@@ -11,7 +11,7 @@ import {
   TransportError,
 } from '@quorate/transport'
 import { responseGate } from '@quorate/transport/internal'
-import { bytesOf } from './network-transport.ts'
+import { bytesOf } from './frame.ts'
 import type { NodeClock } from './node-clock.ts'
 import { type QueueOptions, type ResponseQueue, responseQueues } from './response-queues.ts'
 import type { VirtualTime } from './virtual-time.ts'

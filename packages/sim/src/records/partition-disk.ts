@@ -11,6 +11,11 @@ interface Write {
   readonly apply: () => Promise<void>
 }
 
+/** The storage in memory accepts any name, but the one on disk does not. */
+function checkName(name: string): void {
+  if (name.length > 255) throw new TypeError('the name of a log has at most 255 characters')
+}
+
 /** The partitions of one node. Changes take time. A crash leaves those in progress applied, not begun, or half written. */
 export class PartitionDisk {
   /** The registrations that were made with this disk. */
@@ -48,16 +53,19 @@ export class PartitionDisk {
         return doubt()
       },
       open: async (name) => {
+        checkName(name)
         await sleep(clock, this.#weather.diskMs())
         const log = await storage.open(name)
         this.logs.set(name, log)
         return this.#slowed(name, log, clock)
       },
-      rename: (from, to) =>
-        this.#change(clock, from, () => {
+      rename: (from, to) => {
+        checkName(to)
+        return this.#change(clock, from, () => {
           this.logs.delete(from)
           return storage.rename!(from, to)
-        }),
+        })
+      },
       delete: (name) =>
         this.#change(clock, name, () => {
           this.logs.delete(name)

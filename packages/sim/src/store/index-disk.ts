@@ -1,7 +1,7 @@
 import type { Clock } from '@quorate/base'
 import { sleep } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
-import type { StoreNodeOptions } from '@quorate/store/internal'
+import { DamagedError, type StoreNodeOptions } from '@quorate/store/internal'
 import type { Reach } from '../reach.ts'
 
 type IndexPlace = NonNullable<StoreNodeOptions<never>['indexPlace']>
@@ -72,7 +72,7 @@ export function scratchPlaceOf({ clock }: Host, random: SeededRandom): ScratchPl
     let file = Buffer.alloc(0)
     return Promise.resolve({
       append: (bytes) => ((file = Buffer.concat([file, bytes])), sleep(clock, random.between(0, maxMs))),
-      read: (position, length) => Promise.resolve(file.subarray(position, position + length)),
+      read: (position, length) => Promise.resolve(Buffer.concat([file.subarray(position)], length)),
       close: () => Promise.resolve(),
     })
   }
@@ -89,34 +89,54 @@ function delayOn(clock: Clock, random: SeededRandom): Delay {
 /** It lives until its file is collected, so it must not be a closure over the cluster. */
 function release(): void {}
 
+/** @throws what Linux and Node throw for a name that no file can have */
+function checked(name: string): string {
+  if (!name.includes('\0') && Buffer.byteLength(name) <= 255) return name
+  const code = name.includes('\0') ? 'ERR_INVALID_ARG_VALUE' : 'ENAMETOOLONG'
+  throw Object.assign(new Error(`no file can be named ${JSON.stringify(name)}`), { code })
+}
+
+function readFully(bytes: Uint8Array, position: number, target: Uint8Array): void {
+  if (position + target.length > bytes.length) throw new DamagedError('the file is too short')
+  target.set(bytes.subarray(position, position + target.length))
+}
+
 function filesOn(synced: Directory, later: Delay) {
   const cached = new Map(synced)
   let isClosed = false
+  const assertOpen = (): void => {
+    if (isClosed) throw new Error('the files are closed')
+  }
+  const bytesOf = (name: string): Uint8Array => {
+    assertOpen()
+    const bytes = cached.get(checked(name))
+    if (bytes === undefined) throw new DamagedError(`${name} is missing`)
+    return bytes
+  }
   const change = async (action: () => unknown): Promise<void> => {
-    if (await later(() => isClosed || (action(), false))) throw new Error('the files are closed')
+    await later(async () => (assertOpen(), action()))
   }
   return {
     list: () => later(() => new Map(Array.from(cached, ([name, bytes]) => [name, bytes.length]))),
     read: (name: string, position: number, target: Uint8Array): void =>
-      target.fill(0).set(cached.get(name)?.subarray(position, position + target.length) ?? []),
-    hold(name: string) {
-      const bytes = cached.get(name)!
-      const read = (position: number, target: Uint8Array): void =>
-        target.fill(0).set(bytes.subarray(position, position + target.length))
-      return { read, release }
-    },
+      readFully(bytesOf(name), position, target),
+    hold: (name: string) => ({ read: readFully.bind(undefined, bytesOf(name)), release }),
     write: (name: string, position: number, bytes: Uint8Array) =>
       change(() => {
-        const before = cached.get(name) ?? new Uint8Array()
+        const before = position === 0 && !cached.has(checked(name)) ? new Uint8Array() : bytesOf(name)
         const after = new Uint8Array(Math.max(before.length, position + bytes.length))
         after.set(before)
         after.set(bytes, position)
         cached.set(name, after)
       }),
-    sync: (name: string) => change(() => synced.set(name, cached.get(name)!)),
+    sync: (name: string) => change(() => cached.has(name) && synced.set(name, cached.get(name)!)),
     replace: (name: string, bytes: Uint8Array) =>
-      change(() => [cached, synced].map((files) => files.set(name, Uint8Array.from(bytes)))),
-    remove: (name: string) => change(() => [cached, synced].map((files) => files.delete(name))),
+      change(() => {
+        // The disk writes the new file under this name first.
+        checked(`${name}.aside`)
+        for (const files of [cached, synced]) files.set(name, Uint8Array.from(bytes))
+      }),
+    remove: (name: string) => change(() => [cached, synced].map((files) => files.delete(checked(name)))),
     close: () => later(() => void (isClosed = true)),
   }
 }
