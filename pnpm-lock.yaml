@@ -1126,6 +1126,9 @@ importers:
       '@quorate/store':
         specifier: workspace:^
         version: link:../store
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       '@quorate/transport':
         specifier: workspace:^
         version: link:../transport

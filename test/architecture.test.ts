@@ -45,6 +45,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'base',
   ],
   sim: [
+    'testkit',
     'transport-tcp',
     'kafka',
     'kafka-protocol',

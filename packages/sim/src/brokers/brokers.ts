@@ -2,6 +2,7 @@ import { defineController } from '@quorate/controller'
 import type { Application, ApplicationOptions } from '../cluster/application.ts'
 import { LeadingWatch } from '../coordination/checks/leading.ts'
 import type { BrokerProcess } from './broker-process.ts'
+import { ConfigCheck } from './checks/configs.ts'
 import { History } from './checks/history.ts'
 import { LedTime } from './checks/led-time.ts'
 import { SessionCheck } from './checks/sessions.ts'
@@ -45,6 +46,7 @@ export function brokers(options: ApplicationOptions, extension?: BrokerExtension
     leading,
     history,
     topics: new TopicCheck(),
+    configs: new ConfigCheck(),
     extension,
   }
   const areCombined = random.chance(0.5) && extension?.allowsCombinedNodes !== false

@@ -5,6 +5,7 @@ import { engineOf, type StoreNode } from '@quorate/store/internal'
 import { check, Violation } from '../checks/violation.ts'
 import type { Host, Service } from '../cluster/application.ts'
 import { openOnHost } from '../store/open-on-host.ts'
+import { numberIn, textOf } from '../text.ts'
 import { BrokerProcess } from './broker-process.ts'
 import type { Shared } from './shared.ts'
 
@@ -52,7 +53,7 @@ export class ClusterMember implements Service {
       ? random() * mostTopics > topics
         ? () => this.#createTopic()
         : () => this.#deleteTopic()
-      : () => this.#setQuota(key)
+      : () => this.#configure(key)
     this.#attempt(work)
   }
 
@@ -81,12 +82,14 @@ export class ClusterMember implements Service {
 
   read(): void {
     this.host.enter(() => {
-      const { monitor, topics } = this.#shared
+      const { monitor, topics, configs } = this.#shared
       const known = topics.kept
+      const knownConfigs = configs.kept
       this.#store.barrier().then(
         () => {
           monitor.reach.reads += 1
           monitor.check(() => topics.check(this.#store.image, known))
+          monitor.check(() => configs.check(this.#store.image, knownConfigs))
         },
         () => {
           monitor.reach.readsRefused += 1
@@ -159,9 +162,16 @@ export class ClusterMember implements Service {
     return true
   }
 
-  async #setQuota(key: number): Promise<boolean> {
-    const entity = [{ entityType: 'user', entityName: `user-${key}` }]
-    const ops = [{ key: 'producer_byte_rate', value: 1 + Math.floor(this.#shared.random() * 1e6) }]
+  /** Sets a user's quota, or sometimes configs. */
+  async #configure(key: number): Promise<boolean> {
+    const { random, seed, configs } = this.#shared
+    const value = 1 + Math.floor(random() * 1e6)
+    if (value % 5 === 0) {
+      await configs.set(this.#store, numberIn(seed, value % 16))
+      return true
+    }
+    const entity = [{ entityType: 'user', entityName: textOf(numberIn(seed, key), 255) }]
+    const ops = [{ key: 'producer_byte_rate', value }]
     await this.#store.execute.alterClientQuotas({ entries: [{ entity, ops }] })
     return true
   }

@@ -3,6 +3,7 @@ import type { BalancerSettings, Controller, ControllerImage } from '@quorate/con
 import type { Store } from '@quorate/store'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import type { LeadingWatch } from '../coordination/checks/leading.ts'
+import type { ConfigCheck } from './checks/configs.ts'
 import type { History } from './checks/history.ts'
 import type { TopicCheck } from './checks/topics.ts'
 
@@ -34,5 +35,6 @@ export interface Shared extends ApplicationOptions {
   readonly leading: LeadingWatch
   readonly history: History
   readonly topics: TopicCheck
+  readonly configs: ConfigCheck
   readonly extension: BrokerExtension | undefined
 }

@@ -1,11 +1,16 @@
 /** The application on a shared log. */
 import { command, event, projection, table } from '@quorate/store'
 import { z } from 'zod'
+import { tagOf } from '../text.ts'
 
 const id = z.int()
 const lastIds = table(1, { person: id, id }, { key: 'person', storage: 'disk' })
 /** Erasures remove these. */
-const noted = event(2, { id, person: id }, { tags: ({ person }) => [`person:${person}`], tagsVersion: 1 })
+const noted = event(
+  2,
+  { id, person: id },
+  { tags: ({ person }) => [tagOf('person', person)], tagsVersion: 1 },
+)
 /** One for each note, which stays. */
 const counted = event(3, { id })
 /** The consumer has handled the `counted` with this id. */

@@ -9,6 +9,7 @@ import { NodeClock } from '../machine/node-clock.ts'
 import type { VirtualTime } from '../machine/virtual-time.ts'
 import type { Reach } from '../reach.ts'
 import { indexPlaceOf, tablePlaceOf } from '../store/index-disk.ts'
+import { tagOf, textOf } from '../text.ts'
 import type { Database, Link } from './database.ts'
 import { countedIds, notes } from './notes.ts'
 
@@ -110,13 +111,13 @@ export class Process {
   async write(): Promise<void> {
     const site = this.#site
     const input = { id: ++site.lastId, person: site.random.upTo(4) }
-    await this.#persist(() => this.store.execute.note(input, { idempotencyKey: `${input.id}` }))
+    await this.#persist(() => this.store.execute.note(input, { idempotencyKey: textOf(input.id, 255) }))
     site.acknowledged.add(input.id)
     site.reach.commandsAnswered += 1
   }
 
   async erase(): Promise<void> {
-    const erase = { tags: [`person:${this.#site.random.upTo(4)}`] }
+    const erase = { tags: [tagOf('person', this.#site.random.upTo(4))] }
     await this.#persist(() => this.store.execute.forget({}, { erase }))
   }
 

@@ -22,14 +22,14 @@ function witnessOf(key: number): number {
 
 function definitionsWith(storage: 'memory' | 'disk') {
   const registers = table(1, { key: z.int(), id: z.int() }, { key: 'key', index: ['id'], storage })
-  const counters = table(2, { key: z.int(), count: z.int() }, { key: 'key', storage })
+  const counters = table(2, { key: z.string(), count: z.int() }, { key: 'key', storage })
   const cells = table(3, { cell: z.int(), id: z.int() }, { key: 'cell', storage })
   const slices = table(4, { id: z.int(), left: z.int() }, { key: 'id', storage })
   const last = value(5, z.int(), 0)
 
   /** Marks command `id` as executed. Every command writes one of these or a `counted`. */
   const done = event(6, { id: z.int() })
-  const counted = event(7, request).changes({ counters }, (tx, { key }) => {
+  const counted = event(7, { id: z.int(), key: z.string() }).changes({ counters }, (tx, { key }) => {
     tx.counters.set({ key, count: (tx.counters.get(key)?.count ?? 0) + 1 })
   })
 
@@ -47,7 +47,7 @@ function definitionsWith(storage: 'memory' | 'disk') {
   )
 
   /** Increments a counter. No two callers may receive the same value. */
-  const count = command({ counters, counted }, request, (tx, { id, key }) => {
+  const count = command({ counters, counted }, counted.fields, (tx, { id, key }) => {
     tx.counted({ id, key })
     return tx.counters.get(key)?.count ?? 0
   })
@@ -236,5 +236,8 @@ export function rowsHashOf(store: {
   if (store.offset % 8 !== 0) return 0
   const { registers, counters, cells, slices } = store.image
   const rows = [...registers.by('id'), ...counters, ...cells, ...slices]
-  return rows.flatMap((row) => Object.values(row)).reduce(mix, registers.size)
+  const fields = rows.flatMap((row) => Object.values<number | string>(row))
+  return fields
+    .flatMap((field) => (typeof field === 'string' ? Array.from(Buffer.from(field)) : field))
+    .reduce(mix, registers.size)
 }

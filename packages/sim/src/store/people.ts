@@ -1,6 +1,7 @@
 /** Events about people, who can be forgotten. Every version of the application has the same ones. */
 import { command, entity, event } from '@quorate/store'
 import { z } from 'zod'
+import { tagOf } from '../text.ts'
 
 const fields = { id: z.int(), people: z.array(z.int()) }
 const options = {
@@ -14,7 +15,7 @@ export const personCount = 4
 export const nobody = -1
 
 export function personTag(person: number): string {
-  return `person:${person}`
+  return tagOf('person', person)
 }
 
 /** An erasure removes the first, and masks the second. */

@@ -4,6 +4,7 @@ import { type Change, type RecordOf, Refusal, StoreError, type StoreStatus } fro
 import { engineOf, type StoreNode } from '@quorate/store/internal'
 import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host, Service } from '../cluster/application.ts'
+import { numberIn, textOf } from '../text.ts'
 import type { Archives } from './archives.ts'
 import type { CommandHistory, IssuedCommand } from './command-history.ts'
 import type { CommittedChanges } from './committed-changes.ts'
@@ -297,6 +298,7 @@ export class StoreService implements Service {
   #attempt(kind: Kind, { id }: IssuedCommand, key: number): Promise<number | Refusal> {
     const { attempt, image } = this.#store
     if (kind === 'swap') return attempt.swap({ id, key, expected: image.registers.get(key)?.id ?? 0 })
+    if (kind === 'count') return attempt.count({ id, key: textOf(numberIn(this.#options.seed, key), 1_000) })
     if (kind === 'label') return attempt.label({ id, key: this.#options.rollout.labelKey })
     if (kind !== 'note') return attempt[kind]({ id, key })
     if (!('note' in attempt)) throw new Error('older programs have no notes')

@@ -2,6 +2,7 @@ import { errorCode, type Offset, sleep } from '@quorate/base'
 import type { EventFilter, Store, StoredEvent, StoreError } from '@quorate/store'
 import { check, type Rule, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
+import { numberIn, tagOf, textOf } from '../text.ts'
 import type { ErasureModel } from './erasure-model.ts'
 import { canRead, type EventModel, type Post, type Posted, type StreamQuery } from './event-model.ts'
 import type { Release } from './ledger.ts'
@@ -104,7 +105,7 @@ export class StreamUser {
     // A writer that has seen only the events that it can decode.
     const seen = all.findLast((event) => canRead(release, event))?.offset ?? after
     const unchanged = random.chance(0.8) ? { query, after: seen } : undefined
-    const streams = [...new Set([...query.streams[0]!, random.upTo(streamCount)])]
+    const streams = [...new Set([...query.streams[0]!, this.#someStream()])]
     await this.#post(model.issue({ type: random.pick(eventTypes[release]), streams, unchanged }))
   }
 
@@ -114,7 +115,7 @@ export class StreamUser {
     const wasCommitted = model.has(post)
     const options = {
       unchanged: unchanged && { ...optionsOf(unchanged.query), after: unchanged.after },
-      idempotencyKey: String(id),
+      idempotencyKey: textOf(id, 255),
       metadata: { id },
     }
     // The repetition may race with this call, or follow the death of this process.
@@ -231,10 +232,14 @@ export class StreamUser {
     return hasTypes && (unchanged === undefined || hasPrefix(release, unchanged.query))
   }
 
+  #someStream(): number {
+    return numberIn(this.#options.seed, this.#options.random.upTo(streamCount))
+  }
+
   #someQuery(): StreamQuery {
     const { random } = this.#options
     const { release } = this.#process
-    const [one, other] = [random.upTo(streamCount), random.upTo(streamCount)]
+    const [one, other] = [this.#someStream(), this.#someStream()]
     return {
       streams: random.pick([[[one]], [[one]], [[one], [other]], [[one, other]]]),
       prefix: random.pick(prefixes[release]),
@@ -254,7 +259,7 @@ function optionsOf({ streams, prefix, types }: StreamQuery): {
 } {
   return {
     anyOf: streams.map((all) => ({
-      tags: all.map((stream) => `${prefix}:${stream}`),
+      tags: all.map((stream) => tagOf(prefix, stream)),
       ...(types && { types }),
     })),
   }

@@ -1,6 +1,7 @@
 /** Streams that exist only as events, in three versions of one application. Each command returns the offset of its event. */
 import { command, event, upcast } from '@quorate/store'
 import { z } from 'zod'
+import { tagOf } from '../text.ts'
 
 const fields = { id: z.int(), streams: z.array(z.int()) }
 type Data = { readonly streams: readonly number[] }
@@ -39,18 +40,18 @@ function partsOf(options: { readonly tags: (data: Data) => string[]; readonly ta
 }
 
 const { posted, replied, post, reply } = partsOf({
-  tags: ({ streams }) => streams.map((stream) => `stream:${stream}`),
+  tags: ({ streams }) => streams.map((stream) => tagOf('stream', stream)),
 })
 
 export const olderStreams = { posted, replied, post, reply }
 
 /** A new event type and a new tag. Only the text of `tags` shows the change. */
 export const newerStreams = partsOf({
-  tags: ({ streams }) => streams.flatMap((stream) => [`stream:${stream}`, `topic:${stream}`]),
+  tags: ({ streams }) => streams.flatMap((stream) => [tagOf('stream', stream), tagOf('topic', stream)]),
 })
 
 const tags = ({ streams }: Data): string[] =>
-  streams.flatMap((stream) => [`stream:${stream}`, `lane:${stream}`])
+  streams.flatMap((stream) => [tagOf('stream', stream), tagOf('lane', stream)])
 const recast = event(
   14,
   { id: z.int(), lanes: z.string(), isUpcast: z.boolean() },

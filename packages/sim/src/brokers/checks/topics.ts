@@ -1,6 +1,7 @@
 import type { Controller } from '@quorate/controller'
 import type { Image } from '@quorate/store'
 import { check } from '../../checks/violation.ts'
+import { textOf } from '../../text.ts'
 
 /** Topics whose creation was acknowledged, and whose deletion was not requested. */
 export class TopicCheck {
@@ -13,10 +14,11 @@ export class TopicCheck {
     return [...this.#kept]
   }
 
-  /** A name that no topic has had. */
+  /** A name that no topic has had. Kafka allows 249 characters of ASCII. */
   newName(): string {
     this.#count += 1
-    return `topic-${this.#count}`
+    const padding = Array.from(Buffer.from(textOf(this.#count, 240)), (byte) => 'aZ09._-'[byte % 7])
+    return `t${this.#count}-${padding.join('')}`
   }
 
   /** The creation of `name` was acknowledged. */

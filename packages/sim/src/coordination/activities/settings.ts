@@ -1,4 +1,5 @@
 import { sleep } from '@quorate/base'
+import { numberIn, textOf } from '../../text.ts'
 import type { Instance } from '../instance.ts'
 import type { Shared } from '../shared.ts'
 
@@ -9,7 +10,7 @@ export async function changeSettings(instance: Instance, shared: Shared): Promis
   const { reach } = monitor
   while (host.isCurrent) {
     await sleep(host.clock, random() * 0.4 * sessionTimeoutMs)
-    const path = `${random.pick(['limits', 'flags'])}/${random.upTo(3)}`
+    const path = `${random.pick(['limits', 'flags'])}/${textOf(numberIn(shared.seed, random.upTo(3)), 505)}`
     const expected = random.chance(0.5) ? (cluster.config.get(path)?.revision ?? 0) : undefined
     const value = random.chance(0.2) ? {} : { value: random() }
     const { newest } = settings
