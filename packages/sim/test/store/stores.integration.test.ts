@@ -6,7 +6,8 @@ import { runForced } from './forced-run.ts'
 const first = await runScenario(5, applications.stores)
 
 t.test('stores lose and repeat nothing under any fault', async (t) => {
-  for (const { reach } of [first, await runScenario(9, applications.stores)]) t.ok(reach.commandsAnswered > 0)
+  for (const { reach } of [first, await runScenario(12, applications.stores)])
+    t.ok(reach.commandsAnswered > 0)
 })
 
 t.test('a seed gives the same trace with stores, too', async (t) => {
