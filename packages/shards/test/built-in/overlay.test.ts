@@ -29,8 +29,8 @@ t.test('a range costs its own rows, and not all writes of its command', async (t
   for (let index = 0; index < 5_000; index++) overlay.set(keyAt(index), value)
   await keys(false, 1)
   const visits = [
-    t.capture(overlay.effects, Symbol.iterator as never, Map.prototype.entries),
-    t.capture(overlay.effects, 'get', Map.prototype.get),
+    t.capture(overlay.effects, Symbol.iterator as never, overlay.effects.entries.bind(overlay.effects)),
+    t.capture(overlay.effects, 'get', overlay.effects.get.bind(overlay.effects)),
   ]
   for (let index = 5_000; index < 5_010; index++) {
     overlay.set(keyAt(index), value)

@@ -40,7 +40,7 @@ async function open(t: Test, schemas: Record<string, z.ZodType>, ids = [11]) {
         keys.map(() => value),
       ),
     /** The first server refuses it, and starts again as before. */
-    async refuses(next: ShardDefinition, message: RegExp) {
+    refuses: async (next: ShardDefinition, message: RegExp) => {
       const { definition } = service
       await t.rejects(service.deploy(next, [11]), { code: 'SHARD_STORAGE_MISMATCH', message })
       service.definition = definition

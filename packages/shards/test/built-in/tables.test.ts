@@ -44,7 +44,7 @@ const run = shardCommand(
       else results.push(step.op === 'set' ? table.set(step.key, step.value) : table[step.op](step.key))
     }
     // The later steps have run while the ranges were pending.
-    const settled = await Promise.all(results)
+    const settled = await Array.fromAsync(results)
     if (input.fails) return refuse('fails')
     const place = tx.order.get('') ?? 0
     tx.order.set('', place + 1)
