@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t from 'tap'
+import { unpackResult } from '../src/client/connect-shards.ts'
 import { z } from 'zod'
 import { Cluster, codeOf, shard, timeoutOf } from './support/cluster.ts'
 
@@ -183,12 +184,16 @@ t.test('callers leave a silent leader soon after the election, also those that g
   t.ok(performance.now() - startMs < 8_000)
 })
 
-t.test('a result that the client cannot read has its own code, and the write is kept', async (t) => {
-  const cluster = await Cluster.open(t, { ids: [11], minimum: 1 })
-  await cluster.write(1)
-  cluster.stored(11)!.marks = Array(1_000_001).fill('')
-  await t.rejects(cluster.client.read(shard, null), { code: 'SHARD_RESULT_INVALID' })
-})
+t.test(
+  'a result may have a million elements, and one that the client cannot read has its own code',
+  async (t) => {
+    const cluster = await Cluster.open(t, { ids: [11], minimum: 1 })
+    await cluster.write(1)
+    cluster.stored(11)!.marks = Array(1_000_001).fill('')
+    t.equal((await cluster.client.read(shard, null)).length, 1_000_001)
+    t.throws(() => unpackResult(Uint8Array.of(0x92)), { code: 'SHARD_RESULT_INVALID' })
+  },
+)
 
 const lookUp = (): Promise<never> => Promise.reject(new Error('the lookup has failed'))
 for (const [kind, change] of Object.entries({

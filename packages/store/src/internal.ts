@@ -29,11 +29,17 @@ export type { InternalReader } from './node/watch/following.ts'
 export type { StoreIdentity } from './assembly/store-identity.ts'
 export { StoreNode } from './assembly/store-node.ts'
 export type { StoreNodeOptions } from './node/node-options.ts'
-export { elementsIn, packValue, TooLargeError, unpackValue } from './schema/codecs/packed-codec.ts'
+export {
+  elementsIn,
+  packValue,
+  packWithin,
+  TooLargeError,
+  unpackValue,
+} from './schema/codecs/packed-codec.ts'
 export { isPlainObject } from './schema/codecs/plain-value.ts'
 export { isConstantDefault } from './schema/zod/constant-default.ts'
 export { isConversion } from './schema/zod/conversions.ts'
 export { copy as copySchema, mappedChildren, memoized, strictSchema } from './schema/zod/variants.ts'
-export { childrenOf, defOf, eachNested, isRecursive, type Schema } from './schema/zod/walk.ts'
+export { childrenOf, defOf, eachNested, type Schema } from './schema/zod/walk.ts'
 export { collectRefusalsIn } from './state-machine/commands/refusal.ts'
 export { securityOf } from './api/open/store-security.ts'

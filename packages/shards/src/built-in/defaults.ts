@@ -1,19 +1,14 @@
 /** The defaults of schemas. zod copies only one level of a default, so a call that edits its value would change all later ones. */
 import { isInstance } from '@quorate/base'
 import {
-  childrenOf,
   copySchema,
   defOf,
   isConstantDefault,
   isPlainObject,
-  isRecursive,
   mappedChildren,
   memoized,
   type Schema,
 } from '@quorate/store/internal'
-
-/** The steps from a table's value to a part of it. A number is the place of an option in its union. */
-export type Path = readonly (string | number)[]
 
 const constants = new WeakMap<Schema, boolean>()
 
@@ -47,22 +42,6 @@ export const withOwnDefaults: (schema: Schema) => Schema = memoized((schema) => 
       copyOf(def.catchValue(...given))
   return Object.keys(changes).length === 0 ? schema : copySchema(schema, changes)
 })
-
-/** Every part of a table's schema, at each of its paths. A recursive part has only its first. */
-export function partsOf(root: Schema): { readonly path: Path; readonly schema: Schema }[] {
-  const parts: { readonly path: Path; readonly schema: Schema }[] = []
-  const seen = new Set<Schema>()
-  const walk = (schema: Schema, path: Path): void => {
-    if (seen.has(schema) && isRecursive(schema)) return
-    seen.add(schema)
-    parts.push({ path, schema })
-    const isUnion = defOf(schema).type === 'union'
-    for (const [index, [step, child]] of childrenOf(schema).entries())
-      walk(child, step === undefined ? path : [...path, isUnion ? index : String(step)])
-  }
-  walk(root, [])
-  return parts
-}
 
 /** Copies plain data at every depth. An instance of the user's own class, which only an input can have, stays as it is. */
 function copyOf(value: unknown): unknown {

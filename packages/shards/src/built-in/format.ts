@@ -52,6 +52,9 @@ export function decodeEffects(bytes: unknown): Effect[] | undefined {
 /** No table's name begins with `#`. This row precedes all others, so an import finds it in the first chunk. */
 export const headRow = '#head'
 
+/** Only in a snapshot, whose first chunk has the sender's record of its tables. */
+export const recordRow = '#tables'
+
 /** Which shard the rows belong to, and the deadline below which receipts may be gone. */
 export interface ShardHead {
   /** The definition's. */

@@ -94,7 +94,7 @@ export class LowReplicas {
         'SHARD_UNAVAILABLE',
         `server ${next} has resigned, because its disk is below minFreeBytes`,
       )
-    return `the disk of server ${low.join(' and ')} is below minFreeBytes, and the shard cannot do without it`
+    return `the servers [${low.join(', ')}] have less than minFreeBytes, and the shard cannot do without them`
   }
 
   /** @returns whether the controller has changed the partition, for this reason or another */

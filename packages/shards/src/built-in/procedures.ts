@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { errorMessage, isInstance, within } from '@quorate/base/internal'
 import { Refusal } from '@quorate/store'
-import { collectRefusalsIn, packValue, TooLargeError } from '@quorate/store/internal'
+import { collectRefusalsIn, packValue, packWithin, TooLargeError } from '@quorate/store/internal'
 import { ProcedureError, ShardError, type ShardErrorCode } from '../errors.ts'
 import type { QueryRequest } from '../protocol/command-apis.ts'
 import type { Host } from '../server/extension.ts'
@@ -78,7 +78,7 @@ export function runProcedure(
 /** @throws SHARD_LIMIT_EXCEEDED */
 function packOutcome(outcome: Outcome, { limits: { resultBytes } }: Ports): Uint8Array {
   try {
-    const bytes = packValue(outcome, resultBytes)
+    const bytes = packWithin(outcome, resultBytes)
     if (bytes.length <= resultBytes) return bytes
   } catch (error) {
     if (!(error instanceof TooLargeError)) throw error

@@ -18,8 +18,11 @@ export function checkReach(table: ShardTable, { key }: Routing, row: string): vo
 export function checkPlace(table: ShardTable, { key, partitionId, shards }: Routing, row: string): void {
   if (key !== null || table.scope === 'shard') return
   const owner = ownerOf(table, row)
-  if (owner === undefined || shardOf(owner, shards) !== partitionId)
-    throw outOfScope(table, `the row ${quoted(row)}`, `the keys of shard ${partitionId}`)
+  if (owner === undefined) throw outOfScope(table, `the row ${quoted(row)}`, 'every key')
+  if (shardOf(owner, shards) === partitionId) return
+  throw new Error(
+    `the row ${quoted(row)} of ${table.name} is outside the scope of the keys of shard ${partitionId}; set it in a call with its own key`,
+  )
 }
 
 /** A foreign bound fails, because the empty result of a narrowed range would be wrong too. @returns the prefix of the range's rows */
@@ -51,9 +54,9 @@ function quoted(key: string): string {
 function outOfScope({ name, scope }: ShardTable, what: string, caller: string): Error {
   const rule =
     scope === 'key'
-      ? "a call reaches only the row of its own key. Pass { scope: 'prefix' } to shardTable for rows that begin with the key and a slash, or"
-      : "a call's key has no slash, and reaches only the rows that begin with it and a slash. Pass shardTable"
+      ? "a call reaches only the row of its own key. Pass { scope: 'prefix' } to shardTable for rows that begin with the key and a slash. Pass"
+      : "a call's key has no slash, and each row, prefix and bound must begin with that key and a slash. Pass"
   return new Error(
-    `${what} is outside the scope of ${caller}. In ${name}, ${rule} { scope: 'shard' } for rows that the keys of a shard share`,
+    `${what} is outside the scope of ${caller}. In ${name}, ${rule} { scope: 'shard' } only for rows that all keys of a shard share`,
   )
 }

@@ -53,7 +53,7 @@ const refused = z.never({ error: 'the server has a definition; use connectDefini
 /**
  * Starts a server for a definition, which keeps its replicas in a LevelDB under `path`. It verifies every file first, and then registers
  * in the background; `broker.ready()` waits for that. After a failed write or a damaged read it hands over its shards, and resolves
- * `broker.failed`; exit then, and start it again. It refuses a definition that would hide or change its rows: one with another number of
+ * `broker.failed`; exit then, and start it again. It refuses a definition that would hide or change its rows: one with another name or number of
  * shards, a renamed table, or another default for a field that rows lack.
  *
  * @throws TypeError for invalid options; SHARD_LOCKED, SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED, SHARD_REVISION_UNSUPPORTED,

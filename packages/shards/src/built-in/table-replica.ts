@@ -12,11 +12,13 @@ import {
   encodeEffects,
   headRow,
   receiptPrefix,
+  recordRow,
   revision,
   type Row,
   type ShardHead,
 } from './format.ts'
 import type { Source } from './overlay.ts'
+import type { DeclaredTables, Objection } from './table-record.ts'
 
 /** What all replicas of a storage share. */
 export interface TablePorts {
@@ -25,6 +27,9 @@ export interface TablePorts {
   /** The definition's name and number of shards. */
   readonly name: string
   readonly shards: number
+  readonly tables: DeclaredTables
+  /** This server's record of its tables. */
+  readonly record: Uint8Array
   readonly newGeneration: () => string
   /** @throws SHARD_DISK_FULL */
   readonly checkRoomForCopy: () => Promise<void>
@@ -84,17 +89,22 @@ export class TableReplica implements ShardReplica, Source {
   }
 
   async install(version: Uint8Array, given: number): Promise<ShardInstallation> {
-    const { rows, cleaner, newGeneration, checkRoomForCopy } = this.#ports
+    const { rows, cleaner, tables, newGeneration, checkRoomForCopy } = this.#ports
     if (given !== revision) throw this.#foreign('snapshot')
     await checkRoomForCopy()
     const isImport = decodeVersion(version).previous === null
     const staged = newGeneration()
     await rows.write([[`unused/${staged}`, none]])
+    let objections: Objection[] = []
     return {
       write: async (chunk) => {
-        const effects = this.#decoded(chunk, given, 'snapshot')
+        const all = this.#decoded(chunk, given, 'snapshot')
+        const effects = all.filter(([row]) => row !== recordRow)
         const head = effects.findLast(([row]) => row === headRow)?.[1]
         if (isImport && head !== undefined) this.#checkImport(decodeHead(head))
+        if (effects.length < all.length)
+          objections = tables.objectionsTo(all.find(([row]) => row === recordRow)![1])
+        checkRows(effects, objections, isImport)
         await checkRoomForCopy()
         await rows.write([], `${staged}/`, effects)
       },
@@ -134,7 +144,13 @@ export class TableReplica implements ShardReplica, Source {
 
   async *#chunks(): AsyncGenerator<Uint8Array> {
     // The name of a table, or `#`, begins each row.
-    for await (const page of this.pages({ gte: '', lt: '\u007F' }, false, Infinity)) yield encodeEffects(page)
+    const pages = this.pages({ gte: '', lt: '\u007F' }, false, Infinity)
+    let record: Row[] = [[recordRow, this.#ports.record]]
+    for await (const page of pages) {
+      // Release 0.13 stores a record that it receives like any other row.
+      yield encodeEffects([...record, ...page.filter(([row]) => row !== recordRow)])
+      record = []
+    }
   }
 
   #decoded(bytes: unknown, given: number, what: 'group' | 'snapshot'): Effect[] {
@@ -153,5 +169,15 @@ export class TableReplica implements ShardReplica, Source {
   #foreign(what: 'group' | 'snapshot'): Declined {
     const message = `${this.#key} is on a server with a definition, and the ${what} is from another storage`
     return new Declined('SHARD_STORAGE_MISMATCH', message)
+  }
+}
+
+/** @throws SHARD_STORAGE_MISMATCH if the sender's definition has given one of these rows another meaning */
+function checkRows(effects: readonly Effect[], objections: readonly Objection[], isImport: boolean): void {
+  for (const { table, test, message } of objections) {
+    if (!effects.some(([row, value]) => row.startsWith(`${table}/`) && value !== undefined && test(value)))
+      continue
+    const source = isImport ? 'the export' : "the leader's replica"
+    throw new Declined('SHARD_STORAGE_MISMATCH', `${source} is from another definition: ${message}`)
   }
 }

@@ -2,9 +2,11 @@ import type { PartitionName } from '@quorate/broker/internal'
 import { ShardError } from '../errors.ts'
 import { keyOf } from '../format/keys.ts'
 import type { ShardStorage } from '../storage.ts'
+import type { CheckedRows } from './checked-rows.ts'
 import type { ShardDefinition } from './definition.ts'
 import { below } from './format.ts'
 import { checkRedeployment } from './redeployment.ts'
+import { DeclaredTables } from './table-record.ts'
 import { type TablePorts, TableReplica } from './table-replica.ts'
 
 const format = 'Quorate shard tables 1'
@@ -16,6 +18,7 @@ const format = 'Quorate shard tables 1'
  */
 export class TableStorage implements ShardStorage {
   readonly #replicas = new Map<string, TableReplica>()
+  #rows!: CheckedRows
   #ports!: TablePorts
   #lastGeneration = 0
 
@@ -27,10 +30,12 @@ export class TableStorage implements ShardStorage {
     const { name, numPartitions: shards } = definition.topic
     // A generation begins with a digit, and so with no other key's prefix.
     const newGeneration = (): string => String(++this.#lastGeneration)
-    this.#ports = { ...ports, name, shards, newGeneration }
+    const tables = new DeclaredTables(definition.tables)
+    this.#rows = ports.rows
     await this.#checkFormat()
     const used = [...(await this.#textsBelow('replica')).values()]
-    await checkRedeployment(ports.rows, used, definition)
+    const record = await checkRedeployment(ports.rows, used, definition.topic, tables)
+    this.#ports = { ...ports, name, shards, tables, record, newGeneration }
     const unused = [...(await this.#textsBelow('unused')).keys()]
     for (const generation of [...used, ...unused])
       this.#lastGeneration = Math.max(this.#lastGeneration, Number(generation))
@@ -50,7 +55,7 @@ export class TableStorage implements ShardStorage {
   async open(key: string, { partitionId }: PartitionName): Promise<TableReplica> {
     const stored = this.#text(`replica/${key}`)
     const generation = stored ?? this.#ports.newGeneration()
-    if (stored === undefined) await this.#ports.rows.write([[`replica/${key}`, Buffer.from(generation)]])
+    if (stored === undefined) await this.#rows.write([[`replica/${key}`, Buffer.from(generation)]])
     const replica = new TableReplica(key, partitionId, generation, this.#ports)
     this.#replicas.set(key, replica)
     return replica
@@ -60,7 +65,7 @@ export class TableStorage implements ShardStorage {
     this.#replicas.delete(key)
     const generation = this.#text(`replica/${key}`)
     if (generation === undefined) return
-    await this.#ports.rows.write([
+    await this.#rows.write([
       [`replica/${key}`, undefined],
       [`version/${key}`, undefined],
       [`unused/${generation}`, new Uint8Array()],
@@ -70,19 +75,19 @@ export class TableStorage implements ShardStorage {
 
   async #checkFormat(): Promise<void> {
     const stored = this.#text('format')
-    if (stored === undefined) await this.#ports.rows.write([['format', Buffer.from(format)]])
+    if (stored === undefined) await this.#rows.write([['format', Buffer.from(format)]])
     else if (stored !== format)
       throw new ShardError('SHARD_STORAGE_MISMATCH', `the tables are from a later release: ${stored}`)
   }
 
   #text(key: string): string | undefined {
-    const bytes = this.#ports.rows.get(key)
+    const bytes = this.#rows.get(key)
     return bytes && Buffer.from(bytes).toString()
   }
 
   async #textsBelow(prefix: string): Promise<Map<string, string>> {
     const texts = new Map<string, string>()
-    for await (const page of this.#ports.rows.pages(below(prefix)))
+    for await (const page of this.#rows.pages(below(prefix)))
       for (const [key, value] of page) texts.set(key.slice(prefix.length + 1), Buffer.from(value).toString())
     return texts
   }

@@ -50,7 +50,7 @@ export interface TypedShardClient<
   readonly read: Callers<Definition['queries'], Refusal>
   /** Like `ShardClient.export`, for the shard with this number. */
   export(shard: number, options?: ShardCallOptions): AsyncIterable<Uint8Array>
-  /** Like `ShardClient.import`. @throws also SHARD_STORAGE_MISMATCH for the export of another name, number, count or storage; SHARD_DISK_FULL */
+  /** Like `ShardClient.import`. @throws also SHARD_STORAGE_MISMATCH for the export of another name, number, count or storage, or with a renamed table or a changed default; SHARD_DISK_FULL */
   import(
     shard: number,
     source: Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>,

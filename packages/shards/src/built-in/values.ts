@@ -9,6 +9,7 @@ import {
   mappedChildren,
   memoized,
   packValue,
+  packWithin,
   type Schema,
   TooLargeError,
   unpackValue,
@@ -73,7 +74,7 @@ function refusingProto(schema: Schema): Schema {
 /** The definition states these itself. */
 const ownFormats: ReadonlySet<unknown> = new Set(['regex', 'starts_with', 'ends_with', 'includes'])
 
-/** zod defines what a URL or an address is, and tightens that in minor releases. A stored row must stay readable. */
+/** zod defines what a URL or an address is, and tightens that in minor releases. A stored row must stay readable, and `z.url` would trim it. */
 const withoutNamedFormats: Variant = memoized((schema) => {
   const def = defOf(schema)
   const isNamed = (check: object): boolean => 'format' in check && !ownFormats.has(check.format)
@@ -84,15 +85,30 @@ const withoutNamedFormats: Variant = memoized((schema) => {
     changes['parts'] = def.parts.map((part) =>
       typeof part === 'object' && part !== null ? withoutNamedFormats(part) : part,
     )
-  // The formats may be what tells the options of a `z.xor` apart, or selects the keys that a loose record checks.
-  if (def.type === 'union' && !('discriminator' in def))
-    return copySchema(z.union(changes['options'] as Schema[]), { checks: def.checks })
+  // The formats may be what selects the keys that a loose record checks, or an option of a union, and with it the defaults.
   if (def.type === 'record' && def.mode === 'loose') delete changes['keyType']
+  if (def.type === 'union' && !('discriminator' in def)) {
+    const options = changes['options'] as Schema[]
+    if (hasDefaults(schema)) return copySchema(z.union([...def.options, ...options]), { checks: def.checks })
+    if (def.inclusive === false) return copySchema(z.union(options), { checks: def.checks })
+  }
   return Object.keys(changes).length === 0 ? schema : copySchema(schema, changes)
 })
 
+/** Of a variant, in which they are prefaults. */
+function hasDefaults(schema: Schema): boolean {
+  let found = false
+  eachNested(schema, (nested) => (found ||= defOf(nested).type === 'prefault'))
+  return found
+}
+
+function readingWith(keepsDefault: (schema: Schema) => boolean): Variant {
+  const filling = variant(keepsDefault)
+  return memoized((schema) => withoutNamedFormats(filling(schema)))
+}
+
 const writing = variant(() => true)
-const reading = variant(hasConstantDefault)
+const reading = readingWith(hasConstantDefault)
 
 /** @throws TypeError */
 export function checkValueSchema(table: string, root: Schema): void {
@@ -131,7 +147,7 @@ export function encodeValue(
   maxBytes = Infinity,
 ): Uint8Array {
   try {
-    return packValue(parsed(writing(schema), value), maxBytes)
+    return packWithin(parsed(writing(schema), value), maxBytes)
   } catch (cause) {
     if (cause instanceof TooLargeError) throw tooLarge(maxBytes)
     throw invalid(`the new value of ${JSON.stringify(key)} in ${table}`, cause)
@@ -141,7 +157,7 @@ export function encodeValue(
 /** @throws SHARD_VALUE_INVALID */
 export function decodeValue(table: string, key: string, schema: Schema, bytes: Uint8Array): unknown {
   try {
-    return read(reading, schema, unpackValue(bytes))
+    return parsed(reading(schema), unpackValue(bytes))
   } catch (cause) {
     throw invalid(`the stored value of ${JSON.stringify(key)} in ${table}`, cause)
   }
@@ -149,11 +165,11 @@ export function decodeValue(table: string, key: string, schema: Schema, bytes: U
 
 /** @returns whether a read of a stored value fills in one of these defaults */
 export function fillsAnyOf(schema: Schema, defaults: ReadonlySet<Schema>): (bytes: Uint8Array) => boolean {
-  const without = variant((nested) => hasConstantDefault(nested) && !defaults.has(nested))
+  const without = readingWith((nested) => hasConstantDefault(nested) && !defaults.has(nested))
   // A value that fails under both variants fails each call that reads it, so it is no silent change.
   const outcomeOf = (kind: Variant, value: unknown): unknown[] => {
     try {
-      return [read(kind, schema, value)]
+      return [parsed(kind(schema), value)]
     } catch {
       return []
     }
@@ -162,12 +178,6 @@ export function fillsAnyOf(schema: Schema, defaults: ReadonlySet<Schema>): (byte
     const value = unpackValue(bytes)
     return !isDeepStrictEqual(outcomeOf(reading, value), outcomeOf(without, value))
   }
-}
-
-/** The named formats go first, because they can choose among the options of a union. */
-function read(kind: Variant, schema: Schema, value: unknown): unknown {
-  const result = safeParse(kind(schema), value)
-  return result.success ? result.data : parsed(withoutNamedFormats(kind(schema)), value)
 }
 
 function invalid(what: string, cause: unknown): ShardError {

@@ -1,7 +1,7 @@
 import { afterOthers } from '@quorate/base'
 import type { ShardFollower } from '@quorate/broker'
 import { errorMessage, type PartitionName } from '@quorate/broker/internal'
-import { packValue } from '@quorate/store/internal'
+import { packWithin } from '@quorate/store/internal'
 import { ShardError } from '../errors.ts'
 import { compareTerms, isSame, type Position, type Term } from '../format/position.ts'
 import { nextGroup, type Version } from '../format/version.ts'
@@ -283,7 +283,7 @@ export class Round {
 /** Serializes a result at once, because the storage may change or reuse it. */
 export function responseOf(result: unknown, { resultBytes }: Limits): Response | Error {
   try {
-    const bytes = packValue(result, resultBytes)
+    const bytes = packWithin(result, resultBytes)
     if (bytes.length <= resultBytes) return { bytes }
     throw new RangeError(`it has ${bytes.length} bytes, and the limit is ${resultBytes}`)
   } catch (cause) {

@@ -11,8 +11,9 @@ import { Overlay } from '../../src/built-in/overlay.ts'
 import type { Host } from '../../src/server/extension.ts'
 import { MemoryDatabase } from '../support/memory-database.ts'
 
+const fail = (error: unknown) => t.error(error)
 const open = (path: string) =>
-  openDatabase(path, { clock: systemClock, report: t.error, fail: t.error } as unknown as Host)
+  openDatabase(path, { clock: systemClock, report: fail, fail } as unknown as Host)
 const hex = (value: Uint8Array | undefined) => value && Buffer.from(value).toString('hex')
 
 async function rowsOf(database: Database, range: Parameters<Database['iterator']>[0], pageRows: number) {
@@ -79,7 +80,7 @@ for (let seed = 1; seed <= 4; seed++)
 t.test('a range with a limit fails if LevelDB has skipped a file that it cannot open', async (t) => {
   const path = t.testdir()
   const keyAt = (index: number) => `1/k${String(index).padStart(3, '0')}`
-  const written = new CheckedRows(await open(path), t.error)
+  const written = new CheckedRows(await open(path), fail)
   // The second pass makes the compaction split the rows among several files.
   for (const bytes of [1, 200_000]) {
     await written.write(Array.from({ length: 50 }, (_, index) => [keyAt(index), randomBytes(bytes)]))

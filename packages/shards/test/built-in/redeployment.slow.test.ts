@@ -1,5 +1,6 @@
 // Virtual time.
 import { rmSync } from 'node:fs'
+import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { defineShards, shardCommand, type ShardDefinition, shardQuery, shardTable } from '../../src/index.ts'
@@ -27,9 +28,11 @@ const keys = ['ann', 'bob', 'cat', 'dan', 'eve', '株式会社']
 
 async function open(t: Test, schemas: Record<string, z.ZodType>, ids = [11]) {
   const service = await Service.of(t, definitionOf(schemas), { ids })
-  const { execute, read } = service.typed(definitionOf(schemas))
+  const client = service.typed(definitionOf(schemas))
+  const { execute, read } = client
   return {
     service,
+    client,
     deploy: (next: Record<string, z.ZodType>) => service.deploy(definitionOf(next)),
     fill: (table: string, value: unknown) =>
       Promise.all(keys.map((key) => execute.set(key, { table, value }))),
@@ -51,7 +54,7 @@ async function open(t: Test, schemas: Record<string, z.ZodType>, ids = [11]) {
 
 const bucket = (more: z.ZodRawShape = {}) => ({ buckets: z.object({ size: z.int(), ...more }) })
 const isPublic = (value: boolean) => ({ isPublic: z.boolean().default(value) })
-const changed = /the default of buckets.*isPublic has changed.*get and set each row/
+const changed = /the default of buckets.isPublic has changed from false to true.*get and set each row/
 
 t.test('a changed default is refused until the rows that lack its field are rewritten', async (t) => {
   const { service, deploy, fill, rewrite, has, refuses } = await open(t, bucket(), [11, 12, 13])
@@ -79,18 +82,6 @@ t.test(
     }
   },
 )
-
-t.test('a nested default is compared at every depth, also in a recursive schema', async (t) => {
-  const tree = (readers: string[] | undefined) => {
-    const acl = readers && { acl: z.object({ readers: z.array(z.string()) }).default({ readers }) }
-    const node: z.ZodType = z.object({ children: z.array(z.lazy(() => node)), ...acl })
-    return { trees: node }
-  }
-  const { deploy, fill, refuses } = await open(t, tree(undefined))
-  await fill('trees', { children: [{ children: [] }] })
-  await deploy(tree([]))
-  await refuses(definitionOf(tree(['*'])), /the default of trees.acl has changed/)
-})
 
 t.test('a default changes at once if it fills no row, also beside one that does', async (t) => {
   const { deploy, fill, has } = await open(t, bucket(isPublic(false)))
@@ -138,12 +129,77 @@ t.test('an edited count stops the first server, while the others serve all rows'
   for (const count of [4, 1]) {
     await refuses(
       definitionOf(schemas, count),
-      /with 2 shards, but the definition has \d; set shards to 2 again/,
+      /with 2 shards, but the definition has \d.*set shards to 2 again/,
     )
     await service.healed()
     await has('accounts', 20)
   }
 })
+
+t.test('a renamed definition is refused', async (t) => {
+  const schemas = { accounts: z.int() }
+  const { fill, has, refuses } = await open(t, schemas)
+  await fill('accounts', 20)
+  const { commands } = definitionOf(schemas)
+  await refuses(defineShards({ name: 'mark', shards: 2, commands }), /set its name to marks again/)
+  await has('accounts', 20)
+})
+
+t.test('rows get a new default after a deployment in which their field is optional', async (t) => {
+  const { deploy, fill, has, refuses } = await open(t, bucket())
+  await fill('buckets', { size: 1 })
+  await deploy(bucket(isPublic(false)))
+  await refuses(
+    definitionOf(bucket(isPublic(true))),
+    /To give them another, first declare the field optional/,
+  )
+  await deploy(bucket({ isPublic: z.boolean().optional() }))
+  await fill('buckets', { size: 1, isPublic: true })
+  await deploy(bucket(isPublic(true)))
+  await has('buckets', { size: 1, isPublic: true })
+})
+
+t.test(
+  'an import is refused under a changed default or a renamed table, until the definition fits',
+  async (t) => {
+    const source = await open(t, bucket())
+    await source.fill('buckets', { size: 1 })
+    await source.deploy(bucket(isPublic(false)))
+    const backups = await Promise.all([0, 1].map((shard) => Array.fromAsync(source.client.export(shard))))
+    const { client, deploy, rewrite, has } = await open(t, bucket(isPublic(true)), [11, 12, 13])
+    const code = 'SHARD_STORAGE_MISMATCH'
+    await t.rejects(client.import(0, backups[0]!), { code, message: changed })
+    await deploy({ bucket: bucket().buckets })
+    await t.rejects(client.import(0, backups[0]!), {
+      code,
+      message: /the export is.*lacks the table buckets/,
+    })
+    await deploy(bucket(isPublic(false)))
+    for (const shard of [0, 1]) await client.import(shard, backups[shard]!)
+    await rewrite('buckets')
+    await deploy(bucket(isPublic(true)))
+    await has('buckets', { size: 1, isPublic: false })
+  },
+)
+
+t.test(
+  'an empty server with a changed default takes no snapshot, and joins after its rollback',
+  async (t) => {
+    const { service, deploy, fill, has } = await open(t, bucket(), [11, 12, 13])
+    for (const size of [0, 1]) await fill('buckets', { size })
+    await deploy(bucket(isPublic(false)))
+    await service.stop(11)
+    rmSync(`${service.root}/11`, { recursive: true })
+    service.definition = definitionOf(bucket(isPublic(true)))
+    await service.start(11)
+    await until(() => service.warnings.some(({ message }) => changed.test(message)), { timeoutMs: 30_000 })
+    t.notOk(service.partitions.some(({ isr }) => isr.includes(11)))
+    await service.deploy(definitionOf(bucket(isPublic(false))), [11])
+    await service.healed()
+    await service.lead(11)
+    await has('buckets', { size: 1, isPublic: false })
+  },
+)
 
 t.test('a server that has missed the deletion of its topic starts on an empty path', async (t) => {
   const schemas = { accounts: z.int() }

@@ -9,7 +9,7 @@ function objectStore(scope?: ShardTable['scope']) {
   const objects = shardTable('objects', z.int(), scope && { scope })
   const row = { row: z.string() }
   const commands = {
-    put: shardCommand({ objects }, row, (tx, input) => tx.objects.set(input.row, 1)),
+    put: shardCommand({ objects }, row, (tx, input, at) => (tx.objects.set(input.row, 1), at.shard)),
     get: shardCommand({ objects }, row, (tx, input) => tx.objects.get(input.row)),
     remove: shardCommand({ objects }, row, (tx, input) => tx.objects.delete(input.row)),
     list: shardCommand({ objects }, { range: z.custom<ShardRange>().default({}) }, async (tx, { range }) =>
@@ -82,8 +82,8 @@ t.test('a call by number reads and deletes any row, and sets only those of its s
   const row = `${stranger}/misplaced`
   t.strictSame(await execute.list({ shard }, { range: { prefix: stranger + '/' } }), [row])
   t.equal(await execute.get({ shard }, { row }), 1)
-  for (const foreign of [row, 'counter'])
-    await t.rejects(execute.put({ shard }, { row: foreign }), outside(/keys of shard/))
+  await t.rejects(execute.put({ shard }, { row }), outside(/keys of shard.*with its own key/))
+  await t.rejects(execute.put({ shard }, { row: 'counter' }), outside(/every key/))
   await execute.put(stranger, { row })
   await execute.remove({ shard }, { row })
   t.strictSame([await execute.get({ shard }, { row }), await execute.list(stranger)], [undefined, [row]])
@@ -92,4 +92,20 @@ t.test('a call by number reads and deletes any row, and sets only those of its s
   await service.deploy(objectStore())
   await execute.put({ shard }, { row: neighbour })
   await t.rejects(execute.put({ shard }, { row: stranger }), outside(/keys of shard/))
+})
+
+t.test("the guide's steps move the rows that another key has written", async (t) => {
+  await service.deploy(objectStore('shard'))
+  const rows = names.map((name) => `${name}/moved`)
+  for (const row of rows) await execute.put('admin', { row })
+  for (const number of [0, 1])
+    for (const row of await execute.list({ shard: number })) {
+      const home = await execute.put(row.split('/')[0]!, { row })
+      if (home !== number) await execute.remove({ shard: number }, { row })
+    }
+  await service.deploy(objectStore('prefix'))
+  const listed = await Promise.all(
+    names.map((name) => execute.list(name, { range: { prefix: `${name}/mo` } })),
+  )
+  t.strictSame(listed.flat(), rows)
 })

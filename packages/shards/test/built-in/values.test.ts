@@ -95,6 +95,7 @@ t.test("a read skips only zod's named formats", async (t) => {
   const own = [z.email().min(4), z.url().regex(/c/), z.uuid().startsWith('b'), z.ipv4().refine(() => false)]
   for (const schema of own) t.throws(() => reread(z.string(), 'a b', schema), invalid)
   t.throws(() => reread(z.int(), 1, z.email()), invalid)
+  t.equal(reread(z.string(), ' HTTP://a.b ', z.url({ normalize: true })), ' HTTP://a.b ')
   const option = (to: z.ZodType, by: string) => z.object({ to, by: z.string().default(by) })
   const either = z.union([option(z.email(), 'mail'), option(z.e164(), 'phone')])
   t.same(reread(z.object({ to: z.string() }), { to: '+4930123456' }, either), {
@@ -151,7 +152,7 @@ t.test('an array is checked up to its first invalid item, in a new and in a stor
     () => reread(z.unknown(), [{ words }, { words }], z.array(z.object({ words: z.array(word) }))),
     invalid,
   )
-  t.equal(checks, 3, 'a read tries again without the named formats')
+  t.equal(checks, 2)
 })
 
 t.test('two asynchronous refinements leave no unhandled rejection', async (t) => {

@@ -320,7 +320,7 @@ export const rules: readonly Rule[] = [
     ofSocket('holds back neither'),
   ),
   channel("wait at a share of a channel's limit", 'return this.#cancelPoll !== undefined', 'return false'),
-  channel('give way to a count that stands still', 'stillMs < patienceMs', 'true'),
+  channel('give way to a count that stands still', 'stillMs < waitMs', 'true'),
   channel(
     'give way by an eighth of the room first',
     '** ++this.#step',

@@ -65,7 +65,7 @@ export function packedCodec(kind: string, depth = 0): Codec {
   }
 }
 
-/** A value is certain to exceed the limit that {@link packValue} was given. */
+/** A value is certain to exceed the limit that {@link packWithin} was given. */
 export class TooLargeError extends RangeError {
   override readonly name = 'TooLargeError'
 }
@@ -73,13 +73,18 @@ export class TooLargeError extends RangeError {
 /** The bytes that the value in `toWire` may still take. It counts no more than msgpackr will write. */
 const packing = { room: Infinity }
 
+/** Serializes one storable value outside a row. @throws ValueError */
+export function packValue(value: unknown): Uint8Array {
+  return packWithin(value, Infinity)
+}
+
 /**
- * Serializes one storable value outside a row.
+ * Like {@link packValue}, with bounded work for a value that is far larger than `maxBytes`, or that repeats one part. The caller still
+ * checks the result's length.
  *
- * @param maxBytes - bounds the work for a value that is far larger, or that repeats one part. The caller still checks the result's length
  * @throws ValueError, TooLargeError
  */
-export function packValue(value: unknown, maxBytes = Infinity): Uint8Array {
+export function packWithin(value: unknown, maxBytes: number): Uint8Array {
   const { room } = packing
   packing.room = maxBytes
   try {

@@ -1,0 +1,104 @@
+/**
+ * What a server knows of the definitions under which its rows were served. It keeps that record, and sends it with each snapshot, so
+ * that no start, copy or import lets a stored row vanish or change without an error.
+ */
+import { inspect, isDeepStrictEqual } from 'node:util'
+import { packValue, unpackValue } from '@quorate/store/internal'
+import { Declined } from '../errors.ts'
+import type { ShardTable } from './definition.ts'
+import { type Outline, SchemaOutline, type Succession } from './outline.ts'
+import { fillsAnyOf } from './values.ts'
+
+const version = 1
+
+/** A dropped table stays, because a rollback brings it back. Each outline has a default that rows may still lack. */
+type Recorded = readonly [name: string, isDeclared: boolean, outlines: readonly Outline[]]
+
+/** The definition must not serve a row of `table` whose value passes `test`. */
+export interface Objection {
+  readonly table: string
+  readonly test: (value: Uint8Array) => boolean
+  readonly message: string
+}
+
+/** Compares the tables of a definition with records. */
+export class DeclaredTables {
+  readonly #tables: ReadonlyMap<string, { readonly table: ShardTable; readonly outline: SchemaOutline }>
+
+  constructor(tables: readonly ShardTable[]) {
+    this.#tables = new Map(
+      tables.map((table) => [table.name, { table, outline: new SchemaOutline(table.value) }]),
+    )
+  }
+
+  /** @throws SHARD_STORAGE_MISMATCH for the record of a later release */
+  objectionsTo(record: Uint8Array | undefined): Objection[] {
+    const before = decoded(record)
+    // A renaming lacks a table and adds an unknown one. A rollback adds none.
+    const added = [...this.#tables.keys()].find((name) => !before.some(([known]) => known === name))
+    return before.flatMap(([table, isDeclared, outlines]): Objection[] => {
+      const own = this.#tables.get(table)
+      if (own !== undefined) return changedDefaults(own.table, own.outline, outlines)
+      if (!isDeclared || added === undefined) return []
+      const message = `the definition lacks the table ${table}, which has rows, and adds ${added}. To keep those rows, use the definition that has ${table}. To leave them behind, drop one table and add the other in two deployments`
+      return [{ table, test: () => true, message }]
+    })
+  }
+
+  /** The record that follows `record`, once no row meets an objection. */
+  recordAfter(record: Uint8Array | undefined): Uint8Array {
+    const all = new Map(
+      decoded(record).map(([name, , outlines]): [string, Recorded] => [name, [name, false, outlines]]),
+    )
+    for (const [name, { outline }] of this.#tables) {
+      // Otherwise a default could change in two steps, through a deployment in which its field is optional.
+      const resting = earlierThan(outline, all.get(name)?.[2] ?? []).filter((earlier) =>
+        outline.successionsFrom(earlier).some(({ now }) => now === undefined),
+      )
+      all.set(name, [name, true, outline.hasDefaults ? [outline.places, ...resting] : resting])
+    }
+    return packValue([version, ...all.values()])
+  }
+}
+
+function changedDefaults(
+  { name, value: schema }: ShardTable,
+  outline: SchemaOutline,
+  outlines: readonly Outline[],
+): Objection[] {
+  // The rows have passed this check already.
+  if (isDeepStrictEqual(outlines[0], outline.places)) return []
+  const changes = earlierThan(outline, outlines)
+    .flatMap((earlier) => outline.successionsFrom(earlier))
+    .filter(
+      (one): one is Required<Succession> =>
+        one.now !== undefined && !isDeepStrictEqual(one.before, one.now.value),
+    )
+  return changes.map(({ path, before, now }) => ({
+    table: name,
+    test: fillsAnyOf(schema, new Set([now.schema])),
+    message:
+      `the default of ${[name, ...path].join('.')} has changed from ${shown(before)} to ${shown(now.value)}, which would change the rows that lack that field. ` +
+      'To keep the earlier value in them, first get and set each row under the earlier default. To give them another, first declare the field optional, and set it in each row',
+  }))
+}
+
+function earlierThan({ places }: SchemaOutline, outlines: readonly Outline[]): Outline[] {
+  return outlines.filter((earlier) => !isDeepStrictEqual(earlier, places))
+}
+
+function shown(value: unknown): string {
+  return inspect(value, { depth: null, breakLength: Infinity })
+}
+
+function decoded(record: Uint8Array | undefined): Recorded[] {
+  const [given, ...tables] = (record === undefined ? [version] : unpackValue(record)) as [
+    number,
+    ...Recorded[],
+  ]
+  if (given === version) return tables
+  throw new Declined(
+    'SHARD_STORAGE_MISMATCH',
+    `the record of the tables is from a later release: version ${given}`,
+  )
+}
