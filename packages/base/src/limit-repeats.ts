@@ -14,8 +14,8 @@ interface Kind {
 
 /**
  * Rate-limits a logger to one line a minute per message and error code; `repeated` counts the skipped lines. Use it for
- * events that peers can trigger. Debug lines are not limited. Lines with the string fields `code` and `command` are limited by
- * those two instead. It remembers the last 1,000 kinds of lines.
+ * events that peers can trigger. Debug lines are not limited. Each value of a string field `command` has its own limit. It remembers
+ * the last 1,000 kinds of lines.
  */
 export function limitRepeats(logger: Logger, clock: Pick<Clock, 'now'>): Logger {
   const kinds = new Map<string, Kind>()
@@ -42,8 +42,6 @@ export function limitRepeats(logger: Logger, clock: Pick<Clock, 'now'>): Logger 
 }
 
 function kindOf(fields: object, message: string): string {
-  const { code, command, err } = fields as Readonly<Record<string, unknown>>
-  if (typeof command !== 'string') return `${message} ${errorCode(err)}`
-  // The message of a command's error may differ with each input.
-  return typeof code === 'string' ? `${code} ${command}` : `${message} ${errorCode(err)} ${command}`
+  const { command, err } = fields as Readonly<Record<string, unknown>>
+  return `${message} ${errorCode(err)} ${typeof command === 'string' ? command : ''}`
 }

@@ -39,17 +39,17 @@ function limitedLines() {
   }
 }
 
-t.test('the failures of a command are limited by code and name, whatever their messages', async (t) => {
+t.test('the failures of a command are limited by its name and the kind of error', async (t) => {
   const { clock, lines, logger } = limitedLines()
   const kinds = [
-    { code: 'FAILED', command: 'pay' },
-    { code: 'FAILED', command: 'refund' },
-    { code: 'TIMEOUT', command: 'pay' },
+    { command: 'pay', err: new Error('expected') },
+    { command: 'refund', err: new Error('expected') },
+    { command: 'pay', err: new TypeError('a bug') },
   ]
-  for (let n = 0; n < 10; n++) for (const kind of kinds) logger.warn(kind, `no row ${n}`)
+  for (let n = 0; n < 10; n++) for (const kind of kinds) logger.warn(kind, 'failed')
   t.strictSame(lines.splice(0), kinds)
   await clock.advance(60_000)
-  logger.warn(kinds[0]!, 'no row')
+  logger.warn(kinds[0]!, 'failed')
   t.strictSame(lines, [{ ...kinds[0], repeated: 9 }])
 })
 

@@ -46,11 +46,17 @@ export const withOwnDefaults: (schema: Schema) => Schema = memoized((schema) => 
 /** Copies plain data at every depth. An instance of the user's own class, which only an input can have, stays as it is. */
 function copyOf(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
-  if (Array.isArray(value)) return value.map(copyOf)
   if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value)
+  const prototype = Object.getPrototypeOf(value) as object | null
+  if (isPlainObject(value)) {
+    const fields = Object.entries(value).map(([name, item]) => [name, copyOf(item)])
+    return Object.setPrototypeOf(Object.fromEntries(fields), prototype)
+  }
+  if (Array.isArray(value)) return value.map(copyOf)
+  // A subclass has a longer chain of prototypes.
+  if (!isPlainObject(prototype)) return value
   if (isInstance(value, Date)) return new Date(value)
   if (isInstance(value, Set)) return new Set(Array.from(value, copyOf))
   if (isInstance(value, Map)) return new Map(Array.from(value, ([key, item]) => [copyOf(key), copyOf(item)]))
-  if (!isPlainObject(value)) return value
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, copyOf(item)]))
+  return value
 }

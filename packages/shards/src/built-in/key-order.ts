@@ -1,6 +1,8 @@
 import type { Bounds } from './format.ts'
 
 const lastCodePoint = 0x10_ff_ff
+/** Inserting one key costs about as much as merging this many. */
+const sortedPerSpliced = 64
 
 /** The order of UTF-8 bytes, in which a surrogate pair follows U+FFFF. JavaScript's own order has it before U+E000. */
 export function compareKeys(a: string, b: string): number {
@@ -26,20 +28,21 @@ export function afterPrefix(prefix: string): string {
 
 /** A set of keys in order. */
 export class SortedKeys {
-  readonly #keys: string[]
+  #keys: string[] = []
 
-  constructor(keys: readonly string[]) {
-    this.#keys = keys.toSorted(compareKeys)
-  }
-
-  /** It must be absent. */
-  add(key: string): void {
-    this.#keys.splice(this.#placeOf(key), 0, key)
-  }
-
-  /** It must be present. */
-  delete(key: string): void {
-    this.#keys.splice(this.#placeOf(key), 1)
+  /** Adds those of the distinct `keys` that pass `isMember`, and deletes the others. */
+  update(keys: readonly string[], isMember: (key: string) => boolean): void {
+    if (keys.length <= this.#keys.length / sortedPerSpliced) {
+      for (const key of keys) {
+        const place = this.#placeOf(key)
+        this.#keys.splice(place, Number(this.#keys[place] === key), ...(isMember(key) ? [key] : []))
+      }
+      return
+    }
+    const changed = new Set(this.#keys.length > 0 ? keys : [])
+    // The native order is far quicker, and leaves the second sort next to nothing to do.
+    const added = keys.filter(isMember).toSorted()
+    this.#keys = [...this.#keys.filter((key) => !changed.has(key)), ...added].toSorted(compareKeys)
   }
 
   count({ gte, lt }: Bounds): number {

@@ -14,6 +14,8 @@ interface Index {
   readonly deletions: SortedKeys
   /** For each key that is written later, the number of keys before its first write. */
   readonly ordinals: Map<string, number>
+  /** Written since the last range. Most commands have no further one. */
+  readonly unsorted: Set<string>
 }
 
 /** What an effect takes beside its key and value, at most. */
@@ -51,7 +53,8 @@ export class Overlay {
 
   set(row: string, value: Uint8Array | undefined): void {
     const { effects } = this
-    if (this.#index !== undefined) this.#reindex(this.#index, row, value)
+    this.#index?.unsorted.add(row)
+    if (!effects.has(row)) this.#index?.ordinals.set(row, effects.size)
     this.bytes += effects.has(row) ? -(effects.get(row)?.length ?? 0) : Buffer.byteLength(row) + framingBytes
     this.bytes += value?.length ?? 0
     effects.set(row, value)
@@ -123,28 +126,19 @@ export class Overlay {
   }
 
   #indexed(): Index {
-    if (this.#index !== undefined) return this.#index
-    const { puts = [], deletions = [] } = Object.groupBy(this.effects.keys(), (row) =>
-      kindOf(this.effects.get(row)),
-    )
-    return (this.#index = {
-      puts: new SortedKeys(puts),
-      deletions: new SortedKeys(deletions),
+    const index = (this.#index ??= {
+      puts: new SortedKeys(),
+      deletions: new SortedKeys(),
       ordinals: new Map(),
+      unsorted: new Set(this.effects.keys()),
     })
+    if (index.unsorted.size === 0) return index
+    const rows = [...index.unsorted]
+    index.unsorted.clear()
+    index.puts.update(rows, (row) => this.effects.get(row) !== undefined)
+    index.deletions.update(rows, (row) => this.effects.get(row) === undefined)
+    return index
   }
-
-  #reindex(index: Index, row: string, value: Uint8Array | undefined): void {
-    const before = this.effects.has(row) ? kindOf(this.effects.get(row)) : undefined
-    if (before === kindOf(value)) return
-    if (before === undefined) index.ordinals.set(row, this.effects.size)
-    else index[before].delete(row)
-    index[kindOf(value)].add(row)
-  }
-}
-
-function kindOf(value: Uint8Array | undefined): 'deletions' | 'puts' {
-  return value === undefined ? 'deletions' : 'puts'
 }
 
 function sizeOf(row: string, value: Uint8Array | undefined): number {

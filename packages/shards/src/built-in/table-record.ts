@@ -40,7 +40,7 @@ export class DeclaredTables {
       const own = this.#tables.get(table)
       if (own !== undefined) return changedDefaults(own.table, own.outline, outlines)
       if (!isDeclared || added === undefined) return []
-      const message = `the definition lacks the table ${table}, which has rows, and adds ${added}. To keep those rows, use the definition that has ${table}. To leave them behind, drop one table and add the other in two deployments`
+      const message = `the definition lacks the table ${table}, which has rows, and adds ${added}. To keep those rows, use the definition that has ${table}. To leave them behind, drop one table and add the other in two deployments, in either order`
       return [{ table, test: () => true, message }]
     })
   }

@@ -5,7 +5,7 @@ import { ShardError } from '../errors.ts'
 import type { Limits } from '../limits.ts'
 
 /** zod can make several issues of each element, which take a thousand times its bytes. */
-const maxInputElements = 100_000
+export const maxInputElements = 100_000
 const maxIssues = 10
 const maxIssuesLength = 1_000
 /** zod has this option for its `validate`, and does not declare it. With it, a container stops at an item of another type. */

@@ -38,7 +38,7 @@ t.test('a range costs its own rows, and not all writes of its command', async (t
   }
   t.strictSame(
     visits.map(({ calls }) => calls.length),
-    [0, 10],
+    [0, 30],
   )
 })
 

@@ -135,6 +135,13 @@ t.test('a default is a new copy at every depth, in a table and in an input', asy
     edit(read().value)
     t.strictSame(read().value, make())
   }
+  class Counts extends Map {}
+  const fields = {
+    bare: z.any().default(() => Object.create(null)),
+    counts: z.any().default(() => new Counts()),
+  }
+  const { bare, counts } = shardCommand({}, fields, () => 1).input.parse({}) as Record<string, object>
+  t.strictSame([Object.getPrototypeOf(bare), counts instanceof Counts], [null, true])
   t.throws(() => shardTable('t', z.any().default(new URL('a:b'))), /URL cannot be stored/)
 })
 
@@ -142,10 +149,10 @@ t.test('a row may have a million elements', async (t) => {
   t.equal((reread(z.array(z.int()), Array(1_000_000).fill(0)) as number[]).length, 1_000_000)
 })
 
-t.test('an array is checked up to its first invalid item, in a new and in a stored value', async (t) => {
+t.test('a long array is checked up to its first invalid item, in a new and in a stored value', async (t) => {
   let checks = 0
   const word = z.string().refine(() => ++checks < 0)
-  const words = Array(1_000).fill('')
+  const words = Array(100_001).fill('')
   t.throws(() => reread(z.array(word), words), { ...invalid, message: /at \[0\]/ })
   t.equal(checks, 1)
   t.throws(
