@@ -37,7 +37,7 @@ t.test('by default, a call reaches the row of its key, whatever its text, and no
     t.equal(await execute.get(key, { row: key }), 1)
     for (const name of ['put', 'get', 'remove'] as const)
       await t.rejects(
-        () => execute[name](key, { row: `${key}/1` }),
+        execute[name](key, { row: `${key}/1` }).then(String),
         outside(/scope: 'prefix'.*scope: 'shard'/),
       )
     await t.rejects(execute.list(key), outside(/scope: 'prefix'/))

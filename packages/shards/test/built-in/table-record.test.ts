@@ -27,6 +27,7 @@ function tree(value: boolean) {
 const [closed, closedTree] = [flag(false), tree(false)]
 const contact = (name: string, value: boolean) => leaf(value).extend({ [name]: z.string() })
 const link = (to: z.ZodType, value: boolean) => leaf(value).extend({ to })
+const byFormat = () => z.union([link(z.email(), false), link(z.e164(), true)])
 
 const changing: Record<string, Case> = {
   array: around((inner) => z.array(inner), [{}]),
@@ -90,10 +91,7 @@ const harmless: Record<string, Case> = {
     z.union([contact('mail', false), contact('phone', true)]),
     z.union([contact('phone', true), contact('mail', false)]),
   ],
-  'options that differ in a format stay': [
-    { to: '+4930123456' },
-    ...([0, 1].map(() => z.union([link(z.email(), false), link(z.e164(), true)])) as [z.ZodType, z.ZodType]),
-  ],
+  'options that differ in a format stay': [{ to: '+4930123456' }, byFormat(), byFormat()],
 }
 
 function outcomeOf([stored, ...schemas]: Case) {

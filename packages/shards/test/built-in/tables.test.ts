@@ -37,7 +37,7 @@ const run = shardCommand(
   { ...tables, order },
   { steps: z.custom<Step[]>(), fails: z.boolean() },
   async (tx, input) => {
-    const results = []
+    const results: unknown[] = []
     for (const step of input.steps) {
       const table = tx[step.table]
       if (step.op === 'range') results.push(table.range(step.range))
