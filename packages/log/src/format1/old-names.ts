@@ -4,6 +4,8 @@ import { formatVersion } from '../format/format.ts'
 import type { Finding } from '../recovery-report.ts'
 import { deletionKey, hasChecksum, keyOf, kind } from './records.ts'
 
+const foreignKeysInPage = 256
+
 /** Whether the database has the format 1 log `name`: intact, with a lost or corrupt format record, or not at all. */
 export async function findOldLog(database: LogDatabase, name: string): Promise<Finding[] | undefined> {
   const format = keyOf(name, kind.format)
@@ -36,13 +38,19 @@ export async function findOldLogs(database: LogDatabase): Promise<{ names: strin
 
 /** Each name whose format 1 key range has a key. The format record of a standalone format 2 log is in that range too. */
 export async function* possibleNames(database: LogDatabase): AsyncGenerator<string> {
-  for (let gte: Uint8Array = new Uint8Array(); ;) {
-    const [key] = await readKeys(database, { gte, lt: Uint8Array.of(0xff), limit: 1 })
-    if (key === undefined) return
-    const name = Buffer.from(key.subarray(1, 1 + (key[0] ?? 0))).toString()
-    const end = keyOf(name, kind.end)
-    const isInLog = Buffer.compare(keyOf(name, kind.format), key) <= 0 && Buffer.compare(key, end) < 0
-    if (isInLog) yield name
-    gte = isInLog ? end : Buffer.concat([key, Buffer.of(0)])
+  let gte: Uint8Array = new Uint8Array()
+  for (let limit = 1; ;) {
+    const keys = await readKeys(database, { gte, lt: Uint8Array.of(0xff), limit })
+    if (keys.length === 0) return
+    for (const key of keys) {
+      if (Buffer.compare(key, gte) < 0) continue
+      const name = Buffer.from(key.subarray(1, 1 + (key[0] ?? 0))).toString()
+      const end = keyOf(name, kind.end)
+      const isInLog = Buffer.compare(keyOf(name, kind.format), key) <= 0 && Buffer.compare(key, end) < 0
+      if (isInLog) yield name
+      gte = isInLog ? end : Buffer.concat([key, Buffer.of(0)])
+      // One key shows a log, but each key of another user of the database must be seen.
+      limit = isInLog ? 1 : foreignKeysInPage
+    }
   }
 }

@@ -1,6 +1,6 @@
 import { sleep } from '@quorate/base'
 import type { Clock } from '@quorate/base'
-import { readKeys } from '../database.ts'
+import { readSomeKeys } from '../database.ts'
 import type { Operation } from '../database.ts'
 import type { Admission } from '../disk/disk-space.ts'
 import { LogError } from '../errors.ts'
@@ -267,14 +267,17 @@ export class Reclaimer {
     const erased = new Set(volume.dropping)
     for (const { first, count } of rangesOf(volume.dropping)) {
       const range = volume.keys.segments(first, first + count - 1)
-      let compaction: { readonly done: Promise<void> } | undefined
-      for (let { gte } = range; compaction === undefined;) {
-        if (this.#stopped) return
-        const keys = await readKeys(volume.database, { gte, lt: range.lt, limit: maxDeletedKeys })
-        gte = keys.at(-1) ?? gte
-        compaction = await this.#delete(keys, keys.length < maxDeletedKeys ? range : undefined)
-      }
-      await compaction.done
+      // A full page may have a gap. One listing after the compaction costs less than confirming each page.
+      do {
+        let compaction: { readonly done: Promise<void> } | undefined
+        for (let { gte } = range; compaction === undefined;) {
+          if (this.#stopped) return
+          const keys = await readSomeKeys(volume.database, { gte, lt: range.lt, limit: maxDeletedKeys })
+          gte = keys.at(-1) ?? gte
+          compaction = await this.#delete(keys, keys.length < maxDeletedKeys ? range : undefined)
+        }
+        await compaction.done
+      } while ((await readSomeKeys(volume.database, { ...range, limit: 1 })).length > 0)
       // LevelDB chooses the deepest level when a compaction starts. A table that it moves lower at that moment would stay for good.
       await (await this.#delete([], range))!.done
     }
