@@ -111,6 +111,11 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
     }
   }
 
+  /** Whether the server's writes wait now. */
+  hasHung(id: number) {
+    return this.#hangs.has(id)
+  }
+
   override kill(id: number) {
     const killed = super.kill(id)
     this.hang(id)()

@@ -10,7 +10,13 @@ export const erasures: Faults<FaultContext<Counters>> = {
     if (!risk.take(id, () => isErased)) return
     const broker = machines.broker(machine)
     const partition = system.partitions[shard]!
-    const erased = broker.suspend(partition, { hasLostData: true }).then(() => {
+    // A write on a hung disk still uses the replica, which must not be erased until that has ended.
+    const suspend = (): Promise<void> =>
+      broker.suspend(partition, { hasLostData: true }).catch((error: unknown) => {
+        if (errorCode(error) !== 'BROKER_SHARD_BUSY' || !system.hasHung(machine)) throw error
+        return suspend()
+      })
+    const erased = suspend().then(() => {
       system.disks.get(machine)!.counters.delete(shard)
       broker.resume(partition)
       isErased = true
