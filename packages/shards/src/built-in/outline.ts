@@ -28,6 +28,8 @@ export type Outline = readonly Place[]
 
 /** A place that had a default, and can hold the same stored value under the new schema. */
 export interface Succession {
+  /** Its index in the earlier outline. */
+  readonly from: number
   readonly path: readonly string[]
   readonly before: unknown
   /** Absent if the place has no constant default now. */
@@ -68,6 +70,18 @@ export class SchemaOutline {
     return this.#defaults.size > 0
   }
 
+  /** `earlier` with only those defaults whose fields still exist and have none now, if there are any. */
+  restingIn(earlier: Outline): Outline | undefined {
+    const resting = new Set(
+      this.successionsFrom(earlier).flatMap(({ from, now }) => (now === undefined ? from : [])),
+    )
+    if (resting.size === 0) return undefined
+    return earlier.map((place, index) => {
+      const { default: _replaced, ...others } = place
+      return resting.has(index) ? place : others
+    })
+  }
+
   /** Follows both outlines through every pair of places that one stored value can reach. */
   successionsFrom(earlier: Outline): Succession[] {
     const found: Succession[] = []
@@ -77,7 +91,12 @@ export class SchemaOutline {
       const place = this.places[to]!
       const schema = this.#defaults.get(to)
       if ('default' in before)
-        found.push({ path, before: before.default, ...(schema && { now: { schema, value: place.default } }) })
+        found.push({
+          from,
+          path,
+          before: before.default,
+          ...(schema && { now: { schema, value: place.default } }),
+        })
       for (const old of before.containers)
         for (const own of place.containers) {
           if (

@@ -52,9 +52,10 @@ export class DeclaredTables {
     )
     for (const [name, { outline }] of this.#tables) {
       // Otherwise a default could change in two steps, through a deployment in which its field is optional.
-      const resting = earlierThan(outline, all.get(name)?.[2] ?? []).filter((earlier) =>
-        outline.successionsFrom(earlier).some(({ now }) => now === undefined),
-      )
+      const resting = earlierThan(outline, all.get(name)?.[2] ?? []).flatMap((earlier) => {
+        const kept = outline.restingIn(earlier)
+        return kept === undefined ? [] : [kept]
+      })
       all.set(name, [name, true, outline.hasDefaults ? [outline.places, ...resting] : resting])
     }
     return packValue([version, ...all.values()])

@@ -98,12 +98,10 @@ export class TableReplica implements ShardReplica, Source {
     let objections: Objection[] = []
     return {
       write: async (chunk) => {
-        const all = this.#decoded(chunk, given, 'snapshot')
-        const effects = all.filter(([row]) => row !== recordRow)
+        const effects = this.#decoded(chunk, given, 'snapshot')
         const head = effects.findLast(([row]) => row === headRow)?.[1]
         if (isImport && head !== undefined) this.#checkImport(decodeHead(head))
-        if (effects.length < all.length)
-          objections = tables.objectionsTo(all.find(([row]) => row === recordRow)![1])
+        if (effects[0]?.[0] === recordRow) objections = tables.objectionsTo(effects[0][1])
         checkRows(effects, objections, isImport)
         await checkRoomForCopy()
         await rows.write([], `${staged}/`, effects)
@@ -145,10 +143,13 @@ export class TableReplica implements ShardReplica, Source {
   async *#chunks(): AsyncGenerator<Uint8Array> {
     // The name of a table, or `#`, begins each row.
     const pages = this.pages({ gte: '', lt: '\u007F' }, false, Infinity)
-    let record: Row[] = [[recordRow, this.#ports.record]]
+    // The deletion keeps every release from storing the record, which would become stale.
+    let record: Effect[] = [
+      [recordRow, this.#ports.record],
+      [recordRow, undefined],
+    ]
     for await (const page of pages) {
-      // Release 0.13 stores a record that it receives like any other row.
-      yield encodeEffects([...record, ...page.filter(([row]) => row !== recordRow)])
+      yield encodeEffects([...record, ...page])
       record = []
     }
   }

@@ -15,9 +15,9 @@ import { ShardError } from '../errors.ts'
 import { maxInputElements, parsed, safeParse } from '../server/inputs.ts'
 import { defaultOf, hasConstantDefault } from './defaults.ts'
 import { tooLarge } from './transaction.ts'
-import { readingWith, type Variants, writing } from './variants.ts'
+import { type Reader, readerWith, writing } from './variants.ts'
 
-const reading = readingWith(hasConstantDefault)
+const reading = readerWith(hasConstantDefault)
 
 /** @throws TypeError */
 export function checkValueSchema(table: string, root: Schema): void {
@@ -74,11 +74,11 @@ export function decodeValue(table: string, key: string, schema: Schema, bytes: U
 
 /** @returns whether a read of a stored value fills in one of these defaults */
 export function fillsAnyOf(schema: Schema, defaults: ReadonlySet<Schema>): (bytes: Uint8Array) => boolean {
-  const without = readingWith((nested) => hasConstantDefault(nested) && !defaults.has(nested))
-  // A value that fails under both variants fails each call that reads it, so it is no silent change.
-  const outcomeOf = (variants: Variants, bytes: Uint8Array): unknown[] => {
+  const without = readerWith((nested) => hasConstantDefault(nested) && !defaults.has(nested))
+  // A value that fails with and without them fails each call that reads it, so it is no silent change.
+  const outcomeOf = (reader: Reader, bytes: Uint8Array): unknown[] => {
     try {
-      return [read(variants, schema, bytes)]
+      return [read(reader, schema, bytes)]
     } catch {
       return []
     }
@@ -86,10 +86,10 @@ export function fillsAnyOf(schema: Schema, defaults: ReadonlySet<Schema>): (byte
   return (bytes) => !isDeepStrictEqual(outcomeOf(reading, bytes), outcomeOf(without, bytes))
 }
 
-function read(variants: Variants, schema: Schema, bytes: Uint8Array): unknown {
+function read(reader: Reader, schema: Schema, bytes: Uint8Array): unknown {
   const value = unpackValue(bytes)
   // Each element takes a byte.
-  return parsed(variants(schema, bytes.length > maxInputElements && isLarge(value)), value)
+  return reader(schema, bytes.length > maxInputElements && isLarge(value), value)
 }
 
 /** Whether a value has more elements than an input may have. */

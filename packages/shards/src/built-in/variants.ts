@@ -1,20 +1,28 @@
 /** The forms of a table's schema that check a new value and a stored one. */
 import { copySchema, defOf, eachNested, mappedChildren, memoized, type Schema } from '@quorate/store/internal'
 import { z } from 'zod'
+import { parsed, safeParse } from '../server/inputs.ts'
 import { defaultOf } from './defaults.ts'
 
 type Variant = (schema: Schema) => Schema
 
 /** @param isLarge - the value may have so many invalid items that their issues would exhaust the heap. Its check is slower */
-export type Variants = (schema: Schema, isLarge: boolean) => Schema
+type Variants = (schema: Schema, isLarge: boolean) => Schema
+
+/** Checks a stored value. @throws an Error that lists the first issues */
+export type Reader = (schema: Schema, isLarge: boolean, value: unknown) => unknown
 
 /** For a new value. */
 export const writing: Variants = bySize(() => true)
 
-/** For a stored value. It fills in the defaults that `keepsDefault` accepts. */
-export function readingWith(keepsDefault: (schema: Schema) => boolean): Variants {
+/** It fills in the defaults that `keepsDefault` accepts. */
+export function readerWith(keepsDefault: (schema: Schema) => boolean): Reader {
   const filling = bySize(keepsDefault)
-  return (schema, isLarge) => withoutNamedFormats(filling(schema, isLarge))
+  return (schema, isLarge, value) => {
+    const strict = filling(schema, isLarge)
+    const result = formatsMayChoose(strict) ? safeParse(strict, value) : undefined
+    return result?.success === true ? result.data : parsed(withoutNamedFormats(strict), value)
+  }
 }
 
 function bySize(keepsDefault: (schema: Schema) => boolean): Variants {
@@ -86,19 +94,27 @@ const withoutNamedFormats: Variant = memoized((schema) => {
     changes['parts'] = def.parts.map((part) =>
       typeof part === 'object' && part !== null ? withoutNamedFormats(part) : part,
     )
-  // The formats may be what selects the keys that a loose record checks, or an option of a union, and with it the defaults.
+  // The formats may be what selects the keys that a loose record checks, or tells the options of a `z.xor` apart.
   if (def.type === 'record' && def.mode === 'loose') delete changes['keyType']
-  if (def.type === 'union' && !('discriminator' in def)) {
-    const options = changes['options'] as Schema[]
-    if (hasDefaults(schema)) return copySchema(z.union([...def.options, ...options]), { checks: def.checks })
-    if (def.inclusive === false) return copySchema(z.union(options), { checks: def.checks })
-  }
+  if (def.type === 'union' && def.inclusive === false && !('discriminator' in def))
+    return copySchema(z.union(changes['options'] as Schema[]), { checks: def.checks })
   return Object.keys(changes).length === 0 ? schema : copySchema(schema, changes)
 })
 
-/** Of a variant, in which they are prefaults. */
-function hasDefaults(schema: Schema): boolean {
-  let found = false
-  eachNested(schema, (nested) => (found ||= defOf(nested).type === 'prefault'))
+const choosing = new WeakMap<Schema, boolean>()
+
+/** Whether a named format may choose an option of a union, and with it the defaults. In a variant, those are prefaults. */
+function formatsMayChoose(root: Schema): boolean {
+  const isChoice = (schema: Schema): boolean =>
+    defOf(schema).type === 'union' &&
+    !('discriminator' in defOf(schema)) &&
+    hasPart(schema, (part) => defOf(part).type === 'prefault')
+  if (!choosing.has(root)) choosing.set(root, hasPart(root, isChoice))
+  return choosing.get(root)!
+}
+
+function hasPart(root: Schema, test: (schema: Schema) => boolean): boolean {
+  let found = test(root)
+  eachNested(root, (nested) => (found ||= test(nested)))
   return found
 }

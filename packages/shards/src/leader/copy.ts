@@ -1,7 +1,7 @@
 import { errorCode } from '@quorate/base'
 import type { ShardFollower } from '@quorate/broker'
 import { Serial } from '@quorate/broker/internal'
-import { comparePositions, type Position } from '../format/position.ts'
+import { comparePositions, type Position, sequenceOf } from '../format/position.ts'
 import type { Replica } from '../replica/replica.ts'
 import { streakGapMs } from '../replica/storage-calls.ts'
 import { CatchUp, type Link, locally } from './catch-up.ts'
@@ -59,7 +59,8 @@ export class Copies {
         this.#ports.logger.info({ topicName, partitionId, brokerId }, message)
         return catchUp.snapshot(stream)
       }
-      const count = await (isInDoubt ? snapshot() : this.#groupsOr(snapshot, catchUp, follower))
+      const needsSnapshot = isInDoubt || this.#isFirstData(position, replica.position)
+      const count = await (needsSnapshot ? snapshot() : this.#groupsOr(snapshot, catchUp, follower))
       if (count !== 0) await catchUp.untilClose()
       await pauseWrites()
       await catchUp.remainingGroups()
@@ -78,10 +79,16 @@ export class Copies {
     if (comparePositions(newer, before) <= 0) return
     try {
       const catchUp = new CatchUp(link, 'leader', before, this.#ports)
-      await this.#groupsOr(() => catchUp.snapshot(`${follower.token} adopted`), catchUp, follower)
+      const snapshot = (): Promise<void> => catchUp.snapshot(`${follower.token} adopted`)
+      await (this.#isFirstData(before, newer) ? snapshot() : this.#groupsOr(snapshot, catchUp, follower))
     } finally {
       if (this.#replica.position !== before) this.#onAdoption()
     }
+  }
+
+  /** An empty server starts with any definition, and only a snapshot lets it compare that with the one of the rows. */
+  #isFirstData(sink: Position, source: Position): boolean {
+    return this.#ports.commands() !== undefined && sequenceOf(sink) === 0 && sequenceOf(source) > 0
   }
 
   /** Sends the missing groups, or a snapshot if they are gone or the sink keeps failing on them. @returns their number, if they suffice */

@@ -97,8 +97,12 @@ t.test('the effects, outcomes and rows of format 1 are written and read', async 
   t.same(unpackValue((await old.executor.query(old.replica, call(0, 'count', {}))) as Uint8Array), [0, 5])
   const [chunk] = await Array.fromAsync(old.replica.snapshot().chunks)
   const own = rows.filter(([key]) => key.startsWith('1/'))
-  const sent = [['1/#tables', stored.get('tables')!] as const, ...own]
-  t.equal(hex(chunk!), hex(encodeEffects(sent.map(([key, value]) => [key.slice(2), value.subarray(4)]))))
+  const record = [
+    ['#tables', stored.get('tables')!.subarray(4)],
+    ['#tables', undefined],
+  ] as const
+  const sent = own.map(([key, value]) => [key.slice(2), value.subarray(4)] as const)
+  t.equal(hex(chunk!), hex(encodeEffects([...record, ...sent])))
 })
 
 t.test('the tables of a later release are refused', async (t) => {

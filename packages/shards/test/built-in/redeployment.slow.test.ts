@@ -201,6 +201,23 @@ t.test(
   },
 )
 
+t.test('an empty server with a renamed table does not replay a young shard either', async (t) => {
+  const { service, fill, has } = await open(t, { accounts: z.int() }, [11, 12, 13])
+  await fill('accounts', 20)
+  await service.stop(13)
+  rmSync(`${service.root}/13`, { recursive: true })
+  service.definition = definitionOf({ account: z.int() })
+  await service.start(13)
+  await until(() => service.warnings.some(({ message }) => /lacks the table accounts/.test(message)), {
+    timeoutMs: 30_000,
+  })
+  t.notOk(service.partitions.some(({ isr }) => isr.includes(13)))
+  await service.deploy(definitionOf({ accounts: z.int() }), [13])
+  await service.healed()
+  await service.lead(13)
+  await has('accounts', 20)
+})
+
 t.test('a server that has missed the deletion of its topic starts on an empty path', async (t) => {
   const schemas = { accounts: z.int() }
   const { service, fill } = await open(t, schemas)

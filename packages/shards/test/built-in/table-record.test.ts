@@ -122,3 +122,20 @@ t.test('the record does not grow with the deployments', async (t) => {
   })
   t.equal(new Set(sizes).size, 1)
 })
+
+t.test('a default that was replaced is forgotten, although another of its time is remembered', async (t) => {
+  const none = z.boolean().optional()
+  const tablesOf = (x: z.ZodType, y: z.ZodType) => new DeclaredTables([shardTable('t', z.object({ x, y }))])
+  const history = [
+    tablesOf(flag(false), flag(false)),
+    tablesOf(flag(false), none),
+    tablesOf(flag(true), none),
+    tablesOf(none, none),
+  ]
+  const record = history.reduce<Uint8Array | undefined>((last, tables) => tables.recordAfter(last), undefined)
+  const objections = (x: z.ZodType, y: z.ZodType) => tablesOf(x, y).objectionsTo(record).length
+  t.strictSame(
+    [objections(flag(true), none), objections(flag(false), none), objections(none, flag(true))],
+    [0, 1, 1],
+  )
+})

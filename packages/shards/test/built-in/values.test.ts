@@ -96,6 +96,10 @@ t.test("a read skips only zod's named formats", async (t) => {
   for (const schema of own) t.throws(() => reread(z.string(), 'a b', schema), invalid)
   t.throws(() => reread(z.int(), 1, z.email()), invalid)
   t.equal(reread(z.string(), ' HTTP://a.b ', z.url({ normalize: true })), ' HTTP://a.b ')
+  const payment = z
+    .object({ id: z.int() })
+    .and(z.union([z.object({ iban: z.string() }), z.object({ card: z.string(), limit: z.int().default(5) })]))
+  t.same(reread(payment, { id: 1, iban: 'x' }), { id: 1, iban: 'x' })
   const option = (to: z.ZodType, by: string) => z.object({ to, by: z.string().default(by) })
   const either = z.union([option(z.email(), 'mail'), option(z.e164(), 'phone')])
   t.same(reread(z.object({ to: z.string() }), { to: '+4930123456' }, either), {
