@@ -70,6 +70,7 @@ async function failing(create: () => ReturnType<typeof registers>): Promise<stri
 }
 
 t.test('the suite rejects faulty state machines', async (t) => {
+  let snapshots = 0
   const broken: Record<string, (registers: Registers) => Partial<StateMachine>> = {
     'the same log gives the same state, however it is split into calls': (machine) => ({
       apply: (batches) => machine.apply(batches.slice(-1)),
@@ -113,7 +114,7 @@ t.test('the suite rejects faulty state machines', async (t) => {
     'the same state gives the same bytes': (machine) => ({
       snapshot: () => {
         const [bytes = new Uint8Array()] = machine.snapshot()
-        return [bytes, new TextEncoder().encode(' '.repeat(Math.floor(Math.random() * 1_000)))]
+        return [bytes, new TextEncoder().encode(' '.repeat(++snapshots))]
       },
     }),
   }
