@@ -22,7 +22,7 @@ export interface DiskPorts extends Observer {
   readonly clock: Clock
   readonly random: SeededRandom
   readonly faults: DiskFaults
-  /** No `apply` throws by chance, because that would stop the server. */
+  /** No `apply` throws by chance, because that would stop the server. Nor does an `abort`, which only queues a deletion. */
   readonly hasTables: boolean
 }
 
@@ -100,7 +100,7 @@ export class Disturbances {
     const share = faults.share * (weights[method] ?? 0.5)
     const delayMs = random.chance(share) ? random.between(0, 300) : usualMs
     if (delayMs > 0) await sleep(clock, delayMs)
-    if (!random.chance(share / 2) || (method === 'apply' && this.#ports.hasTables)) return
+    if (!random.chance(share / 2) || (this.#ports.hasTables && ['abort', 'apply'].includes(method))) return
     count(`storage errors ${when} the effect`)
     trace?.(`${method} throws ${when} its effect`)
     throw new Error('I/O error')
