@@ -62,7 +62,9 @@ export const replication: Scenarios = {
       await system.kill(...ids)
       await healed(context)
       await run.until('idle replicas differ', () => system.isEqual)
-      assert(counts['installed snapshots'] === undefined, 'a crash of all servers has cost a snapshot')
+      // A typed client repeats its call, which a new leader can run before the old one is back. That overwrites the old one's write.
+      const allowed = Number(system.hasTables && system.partitions[0]!.leader !== leader)
+      assert((counts['installed snapshots'] ?? 0) <= allowed, 'a crash of all servers has cost a snapshot')
     },
   },
   /** Writes keep arriving while their leader closes. */
