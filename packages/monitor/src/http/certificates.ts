@@ -60,13 +60,11 @@ export function certifiedPrincipal(
   const chain = chains.get(socket) ?? chainOf(socket.getPeerCertificate(true))
   const identity = peerIdentity(socket)
   if (identity === undefined || isInstance(identity, Error)) return undefined
-  return (
-    rules
-      .filter(({ transport }) => tlsTraitsOf(transport)?.trusts(chain) ?? true)
-      .map(({ identify }) => identify(identity))
-      // As in the RPC layer, `null`, `false` and a promise name no principal.
-      .find((principal) => typeof principal === 'string')
-  )
+  return rules
+    .filter(({ transport }) => tlsTraitsOf(transport)?.trusts(chain) ?? true)
+    .map(({ identify }) => identify(identity))
+    // As in the RPC layer, `null`, `false` and a promise name no principal.
+    .find((principal) => typeof principal === 'string')
 }
 
 /** `getPeerCertificate` adds the issuers that the monitor has, but can omit intermediates that the client has sent out of order. */
