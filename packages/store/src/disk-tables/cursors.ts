@@ -24,7 +24,7 @@ export function valueOfEntry({ bytes, valueStart, end }: Entry): Bytes {
 }
 
 export function spanOf({ from, to, isReverse }: KeyRange): Span {
-  return { start: (key) => key >= from, end: (key) => key >= to, reverse: isReverse }
+  return { start: (key) => (key as Bytes) >= from, end: (key) => (key as Bytes) >= to, reverse: isReverse }
 }
 
 /** Pairs of a key and a value as the entries of a sorted file. */

@@ -49,5 +49,5 @@ export function afterWrite(gaps: Gaps, key: Bytes): Gaps {
 }
 
 function firstEndingAfter(gaps: Gaps, key: Bytes): Gap | undefined {
-  return gaps.values({ start: (to) => to > key }).next().value ?? undefined
+  return gaps.values({ start: (to) => (to as Bytes) > key }).next().value ?? undefined
 }
