@@ -1414,6 +1414,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
       knip:
         specifier: 'catalog:'
         version: 6.63.0
