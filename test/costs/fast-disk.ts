@@ -9,7 +9,7 @@ export async function useFastDisk(): Promise<void> {
   await using handle = await fs.promises.open(import.meta.filename)
 
   // Nodes report their free space to each other.
-  files['statfsSync'] = () => ({ bsize: 4_096, blocks: 2 ** 28, bfree: 2 ** 27, bavail: 2 ** 27 })
+  files['statfsSync'] = () => ({ frsize: 4_096, blocks: 2 ** 28, bfree: 2 ** 27, bavail: 2 ** 27 })
   // Idle nodes call these all the time, and the thread pool would cost more than the call.
   for (const name of ['stat', 'statfs', 'readdir', 'utimes'])
     promises[name] = async (...parameters) => files[`${name}Sync`]!(...parameters)

@@ -20,11 +20,8 @@ export function diskRoomSync(path: string): Measured {
   return roomOf(statfsSync(path))
 }
 
-/** Blocks are counted in `frsize`, which older releases of Node.js do not report. On virtiofs, `bsize` is 256 times that. */
-export function roomOf(
-  stats: Pick<StatsFs, 'bavail' | 'blocks' | 'bsize' | 'ffree' | 'files'> & { readonly frsize?: number },
-): Measured {
-  const unit = stats.frsize || stats.bsize
+/** Blocks are counted in `frsize`. On virtiofs, `bsize` is 256 times that. */
+export function roomOf(stats: Pick<StatsFs, 'bavail' | 'blocks' | 'ffree' | 'files' | 'frsize'>): Measured {
   const inodes = stats.files > 0 && { inodes: { free: stats.ffree, total: stats.files } }
-  return { freeBytes: stats.bavail * unit, totalBytes: stats.blocks * unit, ...inodes }
+  return { freeBytes: stats.bavail * stats.frsize, totalBytes: stats.blocks * stats.frsize, ...inodes }
 }

@@ -158,7 +158,7 @@ t.test('a projection frees the room of its deleted rows', async (t) => {
 t.test('a full disk accepts commands that only delete, and recovers', async (t) => {
   const minFreeBytes = 64 * 2 ** 20
   let free = () => 2 * minFreeBytes
-  const statfs = t.capture(fs, 'statfs', async () => ({ bavail: free(), bsize: 1 }))
+  const statfs = t.capture(fs, 'statfs', async () => ({ bavail: free(), frsize: 1 }))
   syncBuiltinESMExports()
   t.teardown(() => (statfs.restore(), syncBuiltinESMExports()))
   await using opened = await open({ clock, minFreeBytes })
