@@ -56,3 +56,18 @@ export function compileAndRun(
   run(join(clone, 'node_modules', '.bin', 'tsc'), [], directory)
   for (const name of Object.keys(programs)) run(process.execPath, [`${name}.js`], directory)
 }
+
+/** Installs every package, zod and `others` into a new project. @returns the specifier of each entry point that is no program */
+export function installAll(
+  directory: string,
+  packed: readonly PackedPackage[],
+  others: Readonly<Record<string, string>> = {},
+): string[] {
+  const ours = Object.fromEntries(packed.map(({ name, filename }) => [name, `file:${filename}`]))
+  emptyProject(directory, { ...ours, ...others, zod: '4' }, packed)
+  return packed.flatMap(({ name, manifest }) =>
+    Object.keys(manifest.exports)
+      .filter((subpath) => !/\/(bin|package\.json)$/.test(subpath))
+      .map((subpath) => name + subpath.slice(1)),
+  )
+}

@@ -4,7 +4,14 @@ import { join } from 'node:path'
 import t from 'tap'
 import { checkGuideTypes } from '../guide-types.ts'
 import { installFromGit } from '../install.ts'
-import { checkBundles, checkCommand, checkEntryPoints, checkExample } from '../installed-project.ts'
+import {
+  checkBundles,
+  checkCommand,
+  checkEntryPoints,
+  checkExample,
+  rootEntryPoints,
+} from '../installed-project.ts'
+import { unrefused } from '../platforms/too-old.ts'
 import { frameworks, installFrameworks, runFramework } from '../test-frameworks.ts'
 
 t.test(
@@ -16,6 +23,16 @@ t.test(
     const project = installFromGit('npm', join(import.meta.dirname, '..', '..'), directory)
     t.doesNotThrow(() => checkExample(project), "the README's example")
     t.doesNotThrow(() => checkEntryPoints(project), 'every entry point')
+    const claims24 = `Object.defineProperty(process.versions, 'node', { value: '24.21.0' }); process.dlopen = process.abort`
+    t.same(
+      unrefused(directory, rootEntryPoints(project.root), [
+        process.execPath,
+        '--import',
+        `data:text/javascript,${claims24}`,
+      ]),
+      [],
+      'an older Node.js is refused before an addon loads',
+    )
     t.doesNotThrow(() => checkBundles(project), 'ESM and CommonJS bundles')
     await t.resolves(checkCommand(project), 'the command')
     installFrameworks(project)
