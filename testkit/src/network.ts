@@ -18,7 +18,7 @@ export class Network {
   connect(from: number, to: Place, port: number): string {
     const target = { host: '127.0.0.1', port: to.port }
     const proxy = new FaultProxy(target, port, this.#direction(from, to.id), this.#direction(to.id, from))
-    this.#proxies.set(to.id, [...(this.#proxies.get(to.id) ?? []), proxy])
+    this.#proxies.getOrInsert(to.id, []).push(proxy)
     const address = `127.0.0.1:${port}`
     this.#places.set(address, `127.0.0.1:${to.port}`)
     return address
@@ -53,8 +53,6 @@ export class Network {
 
   #direction(from: number, to: number): Direction {
     const name = `${from} to ${to}`
-    const direction = this.#directions.get(name) ?? new Direction()
-    this.#directions.set(name, direction)
-    return direction
+    return this.#directions.getOrInsertComputed(name, () => new Direction())
   }
 }

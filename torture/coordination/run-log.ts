@@ -41,8 +41,6 @@ export class RunLog {
   }
 
   #second(dueAt: number): Second {
-    const second = this.#seconds.get(dueAt) ?? { waiting: new Set(), ran: 0, isLost: false }
-    this.#seconds.set(dueAt, second)
-    return second
+    return this.#seconds.getOrInsertComputed(dueAt, () => ({ waiting: new Set(), ran: 0, isLost: false }))
   }
 }

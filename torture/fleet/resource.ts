@@ -35,8 +35,7 @@ export class Resource {
   #longest = noPause
 
   write({ unit, token, call, atMs }: Write): void {
-    const holders = this.#holders.get(unit) ?? []
-    this.#holders.set(unit, holders)
+    const holders = this.#holders.getOrInsert(unit, [])
     const newest = holders.at(-1)
     if (newest !== undefined && token < newest.token) this.refused += 1
     else {

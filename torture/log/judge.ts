@@ -172,11 +172,9 @@ const fingerprints = new WeakMap<ModelBatch, string>()
 
 /** Whether `served` is `model` in every field and byte. */
 function isBatch(served: ServedBatch, model: ModelBatch): boolean {
-  let wanted = fingerprints.get(model)
-  if (wanted === undefined) {
-    wanted = fingerprint(payload(model.payloadId, model.payloadBytes))
-    fingerprints.set(model, wanted)
-  }
+  const wanted = fingerprints.getOrInsertComputed(model, () =>
+    fingerprint(payload(model.payloadId, model.payloadBytes)),
+  )
   return (
     served.fingerprint === wanted &&
     served.baseOffset === model.baseOffset &&

@@ -107,7 +107,7 @@ export class SimulatedDisk implements Disk {
   afterPowerCut(random: Random): SimulatedDisk {
     const trees = new Map<Directory, Map<string, Directory | File>>()
     const treeOf = (directory: Directory) =>
-      trees.get(directory) ?? trees.set(directory, new Map(directory.initial)).get(directory)!
+      trees.getOrInsertComputed(directory, () => new Map(directory.initial))
     const percent = random.pick([0, 80, 100])
     // The unsynced changes of one directory survive in order, but those of different directories independently.
     const stopped = new Set<Directory>()

@@ -58,8 +58,6 @@ export class Traffic implements KafkaTraffic {
 
   /** The counters of one API, which all listeners share. */
   of(api: string): { count: number; totalTimeMs: number } {
-    const counters = this.requests.get(api) ?? { count: 0, totalTimeMs: 0 }
-    this.requests.set(api, counters)
-    return counters
+    return this.requests.getOrInsertComputed(api, () => ({ count: 0, totalTimeMs: 0 }))
   }
 }

@@ -34,9 +34,9 @@ export function listen(
   subscriber: Subscriber,
   { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
 ): Promise<void> {
-  const listener = listeners.get(pool) ?? new Listener(pool, timeoutMs)
-  listeners.set(pool, listener)
-  return listener.subscribe(channel, subscriber, timeoutMs, signal)
+  return listeners
+    .getOrInsertComputed(pool, () => new Listener(pool, timeoutMs))
+    .subscribe(channel, subscriber, timeoutMs, signal)
 }
 
 /** Receives the payload of each notification, and `undefined` when the subscription starts. */

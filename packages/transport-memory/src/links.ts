@@ -73,8 +73,7 @@ export class Links {
   }
 
   block(from: string, to: string): void {
-    const unreachable = this.#blocked.get(from) ?? new Set()
-    this.#blocked.set(from, unreachable.add(to))
+    this.#blocked.getOrInsertComputed(from, () => new Set()).add(to)
   }
 
   unblock(from: string, to: string): void {

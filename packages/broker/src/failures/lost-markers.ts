@@ -116,7 +116,7 @@ async function runsBeforeGaps(
     if (header === undefined) continue
     const { producerId, baseOffset, isControl } = header
     if (isControl) open.delete(producerId)
-    else if (!open.has(producerId)) open.set(producerId, baseOffset)
+    else open.getOrInsert(producerId, baseOffset)
     if (isControl && baseOffset >= checkpoint.offset) saved.delete(producerId)
   }
   if (mayHaveLostMore) atGap(endOffset, Infinity)

@@ -120,8 +120,11 @@ export class ConfirmedIsrs implements ChangeReader<Controller>, DeltaPublisher, 
     const outside = partition.replicas.filter((id) => !partition.isr.includes(id))
     const isRecovering = partition.leaderRecoveryState !== 0
     if (outside.length === 0 && !isRecovering) return this.#end(key)
-    const round = this.#rounds.get(key) ?? { partition, checks: new Map(), isDue: isRecovering }
-    this.#rounds.set(key, round)
+    const round = this.#rounds.getOrInsertComputed(key, () => ({
+      partition,
+      checks: new Map(),
+      isDue: isRecovering,
+    }))
     // The report of the recovery ends this epoch, and would void every answer.
     if (isRecovering) onProposal(partition)
     else for (const followerId of outside) this.#check(image, round, followerId)

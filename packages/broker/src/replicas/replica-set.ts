@@ -290,9 +290,7 @@ export class ReplicaSet implements DeltaPublisher {
   }
 
   #configOf(topicName: string): TopicConfig {
-    let config = this.#configs.get(topicName)
-    if (config === undefined) this.#configs.set(topicName, (config = topicConfig(this.image, topicName)))
-    return config
+    return this.#configs.getOrInsertComputed(topicName, () => topicConfig(this.image, topicName))
   }
 }
 

@@ -113,9 +113,7 @@ function codecOf<Format extends Field>(format: Format, version: number): BodyCod
   const dialect = { version, isFlexible: false }
   const encoded = new WeakMap<object, Uint8Array[]>()
   const pieces = (body: Encodable<Format>): Uint8Array[] => {
-    const known = encoded.get(body as object) ?? format.encodePieces(body, dialect)
-    encoded.set(body as object, known)
-    return known
+    return encoded.getOrInsertComputed(body as object, () => format.encodePieces(body, dialect))
   }
   return {
     pieces,

@@ -27,8 +27,10 @@ export class CopyQueue {
 
   /** The caller must release the place. */
   enter(brokerId: number): CopyPlace {
-    const copies: Copies = this.#byFollower.get(brokerId) ?? { running: new Set(), queued: new Set() }
-    this.#byFollower.set(brokerId, copies)
+    const copies: Copies = this.#byFollower.getOrInsertComputed(brokerId, () => ({
+      running: new Set(),
+      queued: new Set(),
+    }))
     const { running, queued } = copies
     const { promise: ready, resolve } = Promise.withResolvers<void>()
     const place = {

@@ -47,7 +47,7 @@ export function memoryPartitionStorage(options: MemoryPartitionStorageOptions = 
   }
   return {
     names: async () => [...logs.keys()],
-    open: async (name) => logs.get(name) ?? logs.set(name, new MemoryPartitionLog(usage)).get(name)!,
+    open: async (name) => logs.getOrInsertComputed(name, () => new MemoryPartitionLog(usage)),
     async delete(name) {
       usage.bytes -= logs.get(name)?.sizeBytes ?? 0
       logs.delete(name)

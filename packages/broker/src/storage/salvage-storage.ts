@@ -100,7 +100,7 @@ export async function salvageDirectory(
     return results
   }
   const opened = await openDirectory(options, {
-    onLoss: (name, range) => lostInMigration.set(name, [...(lostInMigration.get(name) ?? []), range]),
+    onLoss: (name, range) => lostInMigration.getOrInsert(name, []).push(range),
     onRefusal: (error) => {
       throw error
     },

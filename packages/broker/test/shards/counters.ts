@@ -57,8 +57,7 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
   }
 
   async start(id: number, more: Partial<ShardServerOptions> = {}) {
-    const disk: Disk = this.disks.get(id) ?? { counters: new Map() }
-    this.disks.set(id, disk)
+    const disk: Disk = this.disks.getOrInsertComputed(id, () => ({ counters: new Map() }))
     const { counters } = disk
     await this.cluster.start(id, {
       open: async ({ logDirs: _logDirs, ...options }) => {
@@ -103,8 +102,7 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
 
   /** The server's writes wait, in any role, until the returned function is called or the server is killed. */
   hang(id: number) {
-    const hang = this.#hangs.get(id) ?? Promise.withResolvers<void>()
-    this.#hangs.set(id, hang)
+    const hang = this.#hangs.getOrInsertComputed(id, () => Promise.withResolvers<void>())
     return () => {
       if (this.#hangs.get(id) === hang) this.#hangs.delete(id)
       hang.resolve()

@@ -23,8 +23,7 @@ const definitions = new Map<string, Controller>()
 function definitionOf(settings: ControllerSettings): Controller {
   if (Object.values(settings).some((value) => typeof value === 'function')) return defineController(settings)
   const key = JSON.stringify(settings)
-  if (!definitions.has(key)) definitions.set(key, defineController(settings))
-  return definitions.get(key)!
+  return definitions.getOrInsertComputed(key, () => defineController(settings))
 }
 
 /** Of every store. */
@@ -251,8 +250,7 @@ export class TestCluster {
     const { random, network } = this
     const clock = this.#clockOf(id)
     const ports = { clock, random, logger: silentLogger }
-    const storage = this.#disks.get(id) ?? createMemoryStorage()
-    this.#disks.set(id, storage)
+    const storage = this.#disks.getOrInsertComputed(id, () => createMemoryStorage())
     const parts = closers()
     const log = parts.add(
       await openMemoryLog({

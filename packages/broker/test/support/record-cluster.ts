@@ -133,8 +133,7 @@ export class RecordCluster extends TestCluster {
   /** Starts a broker on the storage that it had before, if any. */
   async launchBroker(id: number): Promise<Broker> {
     const { clock, random } = this
-    const storage = this.storages.get(id) ?? this.#tuning.storage ?? this.#newStorage()
-    this.storages.set(id, storage)
+    const storage = this.storages.getOrInsertComputed(id, () => this.#tuning.storage ?? this.#newStorage())
     const transport = this.peerNetwork.transport(`broker-${id}`)
     await clock.settle(Promise.resolve(this.#servers.get(id)?.close()))
     const known = <Known extends { key: number; versions: readonly unknown[] }>(api: Known): Known =>

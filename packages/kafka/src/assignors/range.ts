@@ -11,8 +11,7 @@ export const range: Assignor = (cohorts) => {
   for (const { topics, members } of cohorts) {
     const ranks = Int32Array.from(members, (member) => rankOf.get(member)!).toSorted()
     for (const { topicId, partitionCount } of topics) {
-      const topic = subscribers.get(topicId) ?? { partitionCount, ranks: [] }
-      subscribers.set(topicId, topic)
+      const topic = subscribers.getOrInsertComputed(topicId, () => ({ partitionCount, ranks: [] }))
       // Members beyond the number of partitions get none.
       for (let index = 0; index < Math.min(partitionCount, ranks.length); index++)
         topic.ranks.push(ranks[index]!)

@@ -37,9 +37,7 @@ export class Share {
 
   add(topicId: string, partition: number): void {
     const topics = this.#writable()
-    const partitions = topics.get(topicId)
-    if (partitions === undefined) topics.set(topicId, [partition])
-    else partitions.push(partition)
+    topics.getOrInsert(topicId, []).push(partition)
     this.#swapWith(this.#firstWithLoad(this.load + 1) - 1)
     this.load++
   }

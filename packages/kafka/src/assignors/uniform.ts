@@ -49,12 +49,10 @@ class UniformRun {
   }
 
   #poolOf({ topicId, partitionCount }: Topic, subscriber: Cohort): Pool {
-    let pool = this.#pools.get(topicId)
-    if (pool === undefined) {
+    const pool = this.#pools.getOrInsertComputed(topicId, () => {
       const isTaken = new Uint8Array(partitionCount)
-      pool = { topicId, partitionCount, isTaken, cohorts: [], floor: -1, cursor: 0, subscriber }
-      this.#pools.set(topicId, pool)
-    }
+      return { topicId, partitionCount, isTaken, cohorts: [], floor: -1, cursor: 0, subscriber }
+    })
     pool.subscriber = subscriber
     return pool
   }

@@ -40,9 +40,7 @@ export class ConfigEntries {
     const isInherited = config.source === ConfigSource.default || config.source === ConfigSource.cluster
     if (!isInherited || resource.resourceType === ConfigResource.broker) return this.#entry(resource, config)
     const key = `${resource.resourceType} ${config.name}`
-    const entry = this.#inherited.get(key) ?? this.#entry(resource, config)
-    this.#inherited.set(key, entry)
-    return entry
+    return this.#inherited.getOrInsertComputed(key, () => this.#entry(resource, config))
   }
 
   #entry(resource: Resource, { name, value, source, isSensitive, synonyms, type }: DescribedConfig): Entry {

@@ -23,12 +23,9 @@ export class TopicCreator {
 
   /** Creates a topic with the cluster's defaults. An internal topic has its own settings, and the broker creates it in its own name. */
   create(name: string, client: Asker): Promise<Failure | undefined> {
-    let creation = this.#pending.get(name)
-    if (creation === undefined) {
-      creation = this.#create(name, client).finally(() => this.#pending.delete(name))
-      this.#pending.set(name, creation)
-    }
-    return creation
+    return this.#pending.getOrInsertComputed(name, () =>
+      this.#create(name, client).finally(() => this.#pending.delete(name)),
+    )
   }
 
   async #create(name: string, client: Asker): Promise<Failure | undefined> {

@@ -5,8 +5,7 @@ import type { Image } from '@quorate/store'
 const knownIds = new WeakMap<Image<Controller>, Map<string, string>>()
 
 export function topicIdIn(image: Image<Controller>, name: string): string | undefined {
-  let ids = knownIds.get(image)
-  if (ids === undefined) knownIds.set(image, (ids = new Map<string, string>()))
+  const ids = knownIds.getOrInsertComputed(image, () => new Map())
   const known = ids.get(name)
   if (known !== undefined) return known
   const topicId = topicNamed(image, name)?.topicId

@@ -103,5 +103,5 @@ function put(
   partition: number,
   epoch: number,
 ): void {
-  held.set(topicId, (held.get(topicId) ?? new Map<number, number>()).set(partition, epoch))
+  held.getOrInsertComputed(topicId, () => new Map()).set(partition, epoch)
 }

@@ -32,7 +32,7 @@ function restore(groupId: string, records: Iterable<ConsumerRecord>, step: Consu
   const group = new ConsumerGroup(groupId)
   const members = new Map<string, Member>()
   const memberOf = ({ memberId }: { readonly memberId: string }): Member =>
-    members.get(memberId) ?? members.set(memberId, new Member(memberId)).get(memberId)!
+    members.getOrInsertComputed(memberId, () => new Member(memberId))
   for (const { type, key, value } of records) {
     if (value === null) continue
     switch (type) {

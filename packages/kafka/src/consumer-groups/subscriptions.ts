@@ -39,8 +39,11 @@ export class Subscriptions {
   add(member: Member): void {
     const { topicNames, regex } = member.profile
     const key = keyOf(member.profile)
-    const shared = this.#byKey.get(key) ?? { topicNames, regex, members: new Set<Member>() }
-    this.#byKey.set(key, shared)
+    const shared = this.#byKey.getOrInsertComputed(key, () => ({
+      topicNames,
+      regex,
+      members: new Set<Member>(),
+    }))
     this.#keys.set(member, key)
     shared.members.add(member)
     member.profile = { ...member.profile, topicNames: shared.topicNames }

@@ -133,7 +133,7 @@ export class FetchSession implements Watched {
     // A full response must list every partition of its request.
     if (undo === undefined) return
     for (const partition of this.#findAll(forgottenTopicsData)) {
-      if (!undo.positions.has(partition)) undo.positions.set(partition, partition.position)
+      undo.positions.getOrInsert(partition, partition.position)
       undo.forgottenCount += 1
       this.#remove(partition)
     }
@@ -239,11 +239,11 @@ export class FetchSession implements Watched {
 
   #add(named: TopicKey, partitionId: number): SessionPartition {
     const key = this.#keyOf(named)
-    let topic = this.#topics.get(key)
-    if (topic === undefined) {
-      topic = { topic: named.topic, topicId: named.topicId, partitions: new Map() }
-      this.#topics.set(key, topic)
-    }
+    const topic = this.#topics.getOrInsertComputed(key, () => ({
+      topic: named.topic,
+      topicId: named.topicId,
+      partitions: new Map(),
+    }))
     const partition = new SessionPartition(topic, partitionId, this.#makeDue)
     topic.partitions.set(partitionId, partition)
     this.size += 1

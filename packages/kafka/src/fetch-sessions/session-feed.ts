@@ -37,8 +37,7 @@ export class SessionFeed implements PartitionFeed {
     const positions: FetchPartition[] = []
     for (const partition of this.#session.take()) {
       const { topic, partitionId, currentLeaderEpoch, fetchOffset, maxBytes } = partition
-      let topicId = topicIds.get(topic)
-      if (topicId === undefined) topicIds.set(topic, (topicId = this.#resolve(topic)))
+      const topicId = topicIds.getOrInsertComputed(topic, () => this.#resolve(topic))
       this.#taken.push(partition)
       if (isFailure(topicId)) this.#withheld.set(partition, topicId)
       else {
@@ -59,8 +58,7 @@ export class SessionFeed implements PartitionFeed {
       const { topic, partitionId } = partition
       const result = this.#withheld.get(partition) ?? results[next++]!
       if (!this.#session.settle(partition, result)) continue
-      if (!listed.has(topic)) listed.set(topic, [])
-      listed.get(topic)!.push({ partitionId, result })
+      listed.getOrInsert(topic, []).push({ partitionId, result })
     }
     return listed
   }

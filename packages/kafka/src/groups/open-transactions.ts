@@ -12,7 +12,7 @@ export class OpenTransactions {
   }
 
   written(producerId: number, group: Group): void {
-    this.#written.set(producerId, (this.#written.get(producerId) ?? new Set<Group>()).add(group))
+    this.#written.getOrInsertComputed(producerId, () => new Set()).add(group)
   }
 
   /** Applies the result of a write. @returns the groups that have changed */

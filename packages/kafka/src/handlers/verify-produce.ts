@@ -45,8 +45,7 @@ export async function verifyProduce(
         continue
       }
       const key = `${topicId} ${partitionId}`
-      if (!partitions.has(key)) partitions.set(key, { topicId, partitionId, batches: [] })
-      partitions.get(key)!.batches.push(records)
+      partitions.getOrInsertComputed(key, () => ({ topicId, partitionId, batches: [] })).batches.push(records)
     }
   }
   if (first === undefined) return verified

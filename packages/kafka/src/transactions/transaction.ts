@@ -178,7 +178,7 @@ export class Transaction {
   #include({ topic, partition }: TopicPartition): void {
     if (this.includes({ topic, partition })) return
     this.#partitions ??= new Map()
-    this.#partitions.set(topic, (this.#partitions.get(topic) ?? new Set<number>()).add(partition))
+    this.#partitions.getOrInsertComputed(topic, () => new Set()).add(partition)
     this.partitionCount += 1
   }
 

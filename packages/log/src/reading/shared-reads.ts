@@ -36,9 +36,8 @@ export class SharedReads {
   async #start(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
     const waiters: Waiter[] = []
     const own = { maxBytes, waiters }
-    const reads = this.#joinable.get(from) ?? []
+    const reads = this.#joinable.getOrInsert(from, [])
     reads.push(own)
-    this.#joinable.set(from, reads)
     try {
       const batches = await this.#read(from, maxBytes)
       for (const { resolve } of waiters) resolve(copyOf(batches))

@@ -38,8 +38,7 @@ export class Opener {
   /** Create it before the volume is read. */
   constructor(database: LogDatabase, scope: Scope) {
     const root = (this.#root = rootOf(database))
-    const volumes = volumesOfRoots.get(root) ?? new Map<string, Shared>()
-    volumesOfRoots.set(root, volumes)
+    const volumes = volumesOfRoots.getOrInsertComputed(root, () => new Map())
     const key = JSON.stringify([prefixOf(database), scope?.toWellFormed()])
     const known = volumes.get(key)
     // The holder's write has outlasted the database, as in a test that imitates a crash. All earlier openers are then outdated.

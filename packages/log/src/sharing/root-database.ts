@@ -18,8 +18,7 @@ export function rootOf(database: Level): RootDatabase {
   if (prefixOf(database) !== '') return rootOf(database.parent!)
   // Each abstract-level database has its own `hooks`, which a proxy passes on.
   const identity = database.hooks ?? database
-  if (!roots.has(identity)) roots.set(identity, new RootDatabase(database))
-  return roots.get(identity)!
+  return roots.getOrInsertComputed(identity, () => new RootDatabase(database))
 }
 
 /** What precedes the keys of `database` in its root. */

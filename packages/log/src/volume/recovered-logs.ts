@@ -71,8 +71,6 @@ export class RecoveredLog {
 export class RecoveredLogs extends Map<number, RecoveredLog> {
   /** The log with `id`, which is added if it is new. */
   of(id: number): RecoveredLog {
-    let log = this.get(id)
-    if (log === undefined) this.set(id, (log = new RecoveredLog()))
-    return log
+    return this.getOrInsertComputed(id, () => new RecoveredLog())
   }
 }

@@ -44,8 +44,7 @@ export function memoryQuorum({
   return {
     network,
     node(id) {
-      const log = logs.get(id) ?? memoryLog()
-      logs.set(id, log)
+      const log = logs.getOrInsertComputed(id, () => memoryLog())
       const identity = { id, directoryId: `disk-${id}`, clusterId: 'memory', voters }
       return { ...identity, ...tuning, log, transport: network.transport(id), clock, random }
     },

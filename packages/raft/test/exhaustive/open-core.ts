@@ -65,8 +65,7 @@ function compare(a: string, b: string): number {
 /** A copy that shares nothing that changes. Two references to one object stay that: a core finds itself among the voters by identity. */
 export function clone<Value>(value: Value, made = new Map<unknown, unknown>()): Value {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
-  if (!made.has(value)) made.set(value, copyOf(value, made))
-  return made.get(value) as Value
+  return made.getOrInsertComputed(value, () => copyOf(value, made)) as Value
 }
 
 function copyOf(value: object, made: Map<unknown, unknown>): object {

@@ -14,9 +14,7 @@ export class KafkaBrokers implements Disposable {
   }
 
   at(address: Address): KafkaConnection {
-    const connection = this.#connections.get(address) ?? new KafkaConnection(address, this.#settings)
-    this.#connections.set(address, connection)
-    return connection
+    return this.#connections.getOrInsertComputed(address, () => new KafkaConnection(address, this.#settings))
   }
 
   /** The first reachable bootstrap broker, and the addresses of all unfenced brokers by id. @throws the error of the last address */

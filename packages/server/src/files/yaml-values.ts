@@ -184,7 +184,7 @@ function merge(children: Children, value: YamlValue, offset: number): Fault | un
   for (const map of maps) {
     if (map.children === undefined || Array.isArray(map.data))
       return { offset, what: 'the merge key << needs a map or a list of maps' }
-    for (const [key, child] of map.children) if (!children.has(key)) children.set(key, child)
+    for (const [key, child] of map.children) children.getOrInsert(key, child)
   }
   return undefined
 }

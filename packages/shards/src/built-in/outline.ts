@@ -45,8 +45,7 @@ export class SchemaOutline {
   constructor(root: Schema) {
     const indexes = new Map([[root, 0]])
     const indexOf = (schema: Schema): number => {
-      if (!indexes.has(schema)) indexes.set(schema, indexes.size)
-      return indexes.get(schema)!
+      return indexes.getOrInsert(schema, indexes.size)
     }
     const places: Place[] = []
     // The map grows while it is read.

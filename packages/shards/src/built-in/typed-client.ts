@@ -110,8 +110,7 @@ export function connectAs<Definition extends ShardDefinition>(
     const { key, shard } = routed(name, target)
     const input = packInput(given, inputBytes)
     const { partitionId } = shard
-    let session = sessions.get(partitionId)
-    if (session === undefined) sessions.set(partitionId, (session = { sequence: 0, behindMs: 0 }))
+    const session = sessions.getOrInsertComputed(partitionId, () => ({ sequence: 0, behindMs: 0 }))
     for (let count = 0; count < maxDeadlines; count++) {
       const sequence = session.sequence++
       const deadlineMs = Math.max(0, Math.ceil(clock.wallTime() + session.behindMs + timeoutMs))

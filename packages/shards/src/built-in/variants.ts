@@ -109,8 +109,7 @@ function formatsMayChoose(root: Schema): boolean {
     defOf(schema).type === 'union' &&
     !('discriminator' in defOf(schema)) &&
     hasPart(schema, (part) => defOf(part).type === 'prefault')
-  if (!choosing.has(root)) choosing.set(root, hasPart(root, isChoice))
-  return choosing.get(root)!
+  return choosing.getOrInsertComputed(root, () => hasPart(root, isChoice))
 }
 
 function hasPart(root: Schema, test: (schema: Schema) => boolean): boolean {

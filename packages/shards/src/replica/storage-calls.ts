@@ -151,9 +151,8 @@ export class StorageCalls {
   #failed(method: StorageMethod, key: string): void {
     const { clock } = this.#ports
     const nowMs = clock.now()
-    const streaks = this.#streaks.get(key) ?? new Map<StorageMethod, Streak>()
+    const streaks = this.#streaks.getOrInsertComputed(key, () => new Map())
     streaks.set(method, { sinceMs: streaks.get(method)?.sinceMs ?? nowMs, lastMs: nowMs })
-    this.#streaks.set(key, streaks)
     this.#review(key)
     this.#cancelExpiry ??= clock.setTimer(streakGapMs, () => this.#expire())
   }

@@ -175,8 +175,7 @@ export class Servers {
 
   async #open(machine: number, { store, id, clock, random }: BrokerOptions, more: ServerOptions) {
     const { network, frozen } = this.cluster
-    const disk = this.#disks.get(machine) ?? { storage: new MemoryStorage() }
-    this.#disks.set(machine, disk)
+    const disk = this.#disks.getOrInsertComputed(machine, () => ({ storage: new MemoryStorage() }))
     const inner = this.firewall.around(machine, network.transport(`server-${machine}`))
     const warn = (fields: object) => void this.warnings.push(fields)
     const given = { store, ...(this.#options.server?.(machine, store) ?? { watchesPeers: true }), ...more }

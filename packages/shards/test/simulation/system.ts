@@ -146,8 +146,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     machine: number,
     { logDirs: _logDirs, endPoints: _endPoints, metrics: _metrics, ...options }: BrokerOptions,
   ) {
-    const disk: Disk = this.disks.get(machine) ?? { replicas: new Map() }
-    this.disks.set(machine, disk)
+    const disk: Disk = this.disks.getOrInsertComputed(machine, () => ({ replicas: new Map() }))
     const { trace } = this.#observer
     const storage = new SimulatedStorage(disk.replicas, {
       ...this.#observer,

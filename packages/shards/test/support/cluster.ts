@@ -91,8 +91,7 @@ export class Cluster {
   }
 
   disk(id: number) {
-    if (!this.disks.has(id)) this.disks.set(id, new MemoryStorage())
-    return this.disks.get(id)!
+    return this.disks.getOrInsertComputed(id, () => new MemoryStorage())
   }
 
   stored(id: number, partitionId = 0) {

@@ -35,8 +35,7 @@ export class MemoryStorage implements ShardStorage<string, number, null, string[
 
   async open(key: string): Promise<ShardReplica<string, number, null, string[]>> {
     await this.hook('open', key)
-    const stored = this.replicas.get(key) ?? { marks: [] }
-    this.replicas.set(key, stored)
+    const stored = this.replicas.getOrInsertComputed(key, () => ({ marks: [] }))
     return {
       version: () => (this.failsVersion ? Promise.reject(new Error('EIO')) : stored.version),
       apply: async (changes, version, revision) => {

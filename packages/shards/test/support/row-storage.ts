@@ -46,8 +46,7 @@ export class RowStorage implements ShardStorage<RowChange, number, null, number[
   }
 
   async open(key: string): Promise<ShardReplica<RowChange, number, null, number[]>> {
-    const table = this.tables.get(key) ?? { ids: [], lastId: 0 }
-    this.tables.set(key, table)
+    const table = this.tables.getOrInsertComputed(key, () => ({ ids: [], lastId: 0 }))
     this.#opened.add(key)
     return {
       version: () => table.version,

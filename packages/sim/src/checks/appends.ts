@@ -52,8 +52,7 @@ export class AppendHistory {
       'refused and lost appends are absent',
       () => `value ${value} is at ${batch.baseOffset}, but its client was told that it was not written`,
     )
-    const known = this.#offsets.get(value) ?? batch.baseOffset
-    this.#offsets.set(value, known)
+    const known = this.#offsets.getOrInsert(value, batch.baseOffset)
     check(
       known === batch.baseOffset,
       'one offset per record',

@@ -57,8 +57,7 @@ export class DiskStallCheck {
       this.#othersReadySinceMs.delete(id)
       return
     }
-    const sinceMs = this.#othersReadySinceMs.get(id) ?? nowMs
-    this.#othersReadySinceMs.set(id, sinceMs)
+    const sinceMs = this.#othersReadySinceMs.getOrInsert(id, nowMs)
     // The leader may have checked during a gap that has ended since, so the latest gap counts.
     const silentMs = Math.max(...fetching.map((voter) => presences.get(voter.id)?.sinceMs ?? nowMs))
     const begunMs = Math.max(writingSinceMs, sinceMs, silentMs, runningSinceMs)

@@ -65,10 +65,9 @@ export class ReplayCheck {
 
   /** `node` applied everything before `offset` and its state has this hash. */
   onState(node: CheckedNode, offset: Offset, stateHash: number): void {
-    const known = this.#stateHashes.get(offset)
-    if (known === undefined) this.#stateHashes.set(offset, stateHash)
+    const known = this.#stateHashes.getOrInsert(offset, stateHash)
     check(
-      known === undefined || known === stateHash,
+      known === stateHash,
       'state hash',
       () => `the state of node ${node.id} differs from that of other nodes at ${offset}`,
     )

@@ -84,7 +84,7 @@ export class SafetyChecker {
       this.#chains.set(key, appended.chain)
       this.#onNewVoters(node, batch)
     }
-    if (!this.#epochStarts.has(batch.epoch)) this.#epochStarts.set(batch.epoch, batch.baseOffset)
+    this.#epochStarts.getOrInsert(batch.epoch, batch.baseOffset)
     check(
       chain === undefined || chain === appended.chain,
       'log matching',

@@ -30,11 +30,9 @@ export class VoteCheck {
 
   /** `node` votes for `candidateId` in `epoch`. */
   onVote(node: CheckedNode, epoch: Epoch, candidateId: NodeId): void {
-    const votes = this.#votes.get(epoch) ?? new Map<string, NodeId>()
-    this.#votes.set(epoch, votes)
+    const votes = this.#votes.getOrInsertComputed(epoch, () => new Map())
     const key = nameOf(node)
-    const known = votes.get(key) ?? candidateId
-    votes.set(key, known)
+    const known = votes.getOrInsert(key, candidateId)
     check(
       known === candidateId,
       'one vote per epoch',

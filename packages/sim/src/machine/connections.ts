@@ -42,9 +42,8 @@ export class Connections {
 
   /** @returns whether the connection of the process with `clock` has carried a request to `to` */
   carry(clock: Clock, to: NodeId, timeoutMs: number): Promise<boolean> {
-    const clients = this.#clients.get(clock) ?? new Map<NodeId, RpcClient>()
-    const client = clients.get(to) ?? this.#newClient(clock)
-    this.#clients.set(clock, clients.set(to, client))
+    const clients = this.#clients.getOrInsertComputed(clock, () => new Map())
+    const client = clients.getOrInsertComputed(to, () => this.#newClient(clock))
     return client.request(carry, {}, { timeoutMs }).then(
       () => true,
       () => false,

@@ -43,9 +43,7 @@ export class Link {
   send(connection: number, bytes: number, onCrossed: () => void): void {
     this.#advance()
     const key = this.#sharing === 'fair' ? connection : 0
-    const queue = this.#queues.get(key) ?? []
-    queue.push({ bytes, onCrossed })
-    this.#queues.set(key, queue)
+    this.#queues.getOrInsert(key, []).push({ bytes, onCrossed })
     this.#arm()
   }
 

@@ -54,9 +54,7 @@ export class Links {
 
   #linksOf(id: NodeId): { readonly outbound: Link; readonly inbound: Link } {
     const open = (): Link => new Link(this.#time, this.#options.sharing, this.#capacityOf(id))
-    const links = this.#links.get(id) ?? { outbound: open(), inbound: open() }
-    this.#links.set(id, links)
-    return links
+    return this.#links.getOrInsertComputed(id, () => ({ outbound: open(), inbound: open() }))
   }
 
   #capacityOf(id: NodeId): number {

@@ -69,8 +69,7 @@ export class SessionConsumer {
     )
     if (leaders.length === 0) return
     const broker = this.#options.random.pick(leaders)
-    const link = this.#links.get(broker) ?? new Link()
-    this.#links.set(broker, link)
+    const link = this.#links.getOrInsertComputed(broker, () => new Link())
     link.assigned.add(partition)
   }
 

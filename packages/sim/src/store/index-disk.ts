@@ -20,8 +20,10 @@ const tables = new WeakMap<object, Directory>()
  * is lost in a crash unless it was synced. A byte may be damaged between two processes.
  */
 export function indexPlaceOf({ node, clock }: Host, random: SeededRandom, reach: Reach): IndexPlace {
-  const slots = indexes.get(node.disk) ?? [new Map<string, Uint8Array>(), new Map<string, Uint8Array>()]
-  indexes.set(node.disk, slots)
+  const slots = indexes.getOrInsertComputed(node.disk, () => [
+    new Map<string, Uint8Array>(),
+    new Map<string, Uint8Array>(),
+  ])
   for (const synced of slots) {
     if (synced.size === 0 || !random.chance(0.2)) continue
     const [name, bytes] = random.pick([...synced])
@@ -49,8 +51,7 @@ export function indexPlaceOf({ node, clock }: Host, random: SeededRandom, reach:
 
 /** Keeps the disk tables of a process beside its log. A write takes time, and is lost in a crash unless it was synced. */
 export function tablePlaceOf({ node, clock }: Host, random: SeededRandom, reach: Reach): TablePlace {
-  const synced = tables.get(node.disk) ?? new Map<string, Uint8Array>()
-  tables.set(node.disk, synced)
+  const synced = tables.getOrInsertComputed(node.disk, () => new Map())
   const later = delayOn(clock, random)
   return {
     has: () => Promise.resolve(synced.size > 0),

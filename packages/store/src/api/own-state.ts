@@ -45,13 +45,10 @@ export class OwnState {
   }
 
   #positionsIn(other: Layout): readonly number[] {
-    let positions = this.#positions.get(other)
-    if (positions === undefined) {
+    return this.#positions.getOrInsertComputed(other, () => {
       const theirs = signatures(other)
-      positions = signatures(this.#engine).map((signature) => theirs.indexOf(signature))
-      this.#positions.set(other, positions)
-    }
-    return positions
+      return signatures(this.#engine).map((signature) => theirs.indexOf(signature))
+    })
   }
 }
 

@@ -152,8 +152,12 @@ export class TableStack {
   stored(first: number): LayeredMap {
     const { sections, health } = this.#options
     const end = sections.findLastIndex(({ map }) => map === first) + 1
-    const lineage = this.#lineages.get(first) ?? { first, end, health, base: new Base(this.#version) }
-    this.#lineages.set(first, lineage)
+    const lineage = this.#lineages.getOrInsertComputed(first, () => ({
+      first,
+      end,
+      health,
+      base: new Base(this.#version),
+    }))
     return new LayeredMap(lineage, lineage.base)
   }
 

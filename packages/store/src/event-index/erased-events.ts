@@ -50,10 +50,9 @@ export class ErasedEvents {
       this.#masks.set(offset, { ...mask, typeId: typeIdOf(mask.record), allTags })
       this.bytes += bytesOfMask(mask)
       for (const tag of mask.tags) {
-        const list = this.#byTag.get(tag) ?? { offsets: [], isSorted: true }
+        const list = this.#byTag.getOrInsertComputed(tag, () => ({ offsets: [], isSorted: true }))
         list.isSorted &&= (list.offsets.at(-1) ?? 0) < offset
         list.offsets.push(offset)
-        this.#byTag.set(tag, list)
       }
     }
   }

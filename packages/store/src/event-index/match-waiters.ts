@@ -76,8 +76,7 @@ export class MatchWaiters {
     if (known !== undefined) return known
     const group = { name, filter, waiting: new Set<() => void>(), terms: this.#termsOf(filter) }
     this.#groups.set(name, group)
-    for (const term of group.terms)
-      this.#byTerm.set(term, (this.#byTerm.get(term) ?? new Set<Group>()).add(group))
+    for (const term of group.terms) this.#byTerm.getOrInsertComputed(term, () => new Set()).add(group)
     return group
   }
 

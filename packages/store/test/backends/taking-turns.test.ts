@@ -14,8 +14,7 @@ const tables = new Map<string, SharedTable>()
 
 /** An append takes `appendMs`, and takes effect half way. */
 function logOf(name: string, appendMs: number): SharedLog {
-  if (!tables.has(name)) tables.set(name, new SharedTable(() => 0.5))
-  const log = tables.get(name)!.log()
+  const log = tables.getOrInsertComputed(name, () => new SharedTable(() => 0.5)).log()
   return {
     ...log,
     async append(...entry) {

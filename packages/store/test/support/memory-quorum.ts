@@ -18,8 +18,7 @@ export class MemoryQuorum {
 
   /** Opens node `id` on what it left on its disk. */
   async open(id: 1 | 2 | 3): Promise<RaftOrdering> {
-    const disk = this.#disks.get(id) ?? createMemoryStorage()
-    this.#disks.set(id, disk)
+    const disk = this.#disks.getOrInsertComputed(id, () => createMemoryStorage())
     const parts = closers()
     const log = parts.add(await openMemoryLog({ storage: disk }))
     const ports = { clock, random, logger: silentLogger }

@@ -133,12 +133,7 @@ export class Session {
   }
 
   #versionOf(api: Api): number {
-    let version = this.#versions.get(api)
-    if (version === undefined) {
-      version = commonVersion(api, this.#ranges.get(api.key))
-      this.#versions.set(api, version)
-    }
-    return version
+    return this.#versions.getOrInsertComputed(api, () => commonVersion(api, this.#ranges.get(api.key)))
   }
 }
 

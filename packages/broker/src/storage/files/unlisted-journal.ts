@@ -76,7 +76,7 @@ async function readTails({ path, disk }: CatalogPlace): Promise<Tail[]> {
   const tails = new Map<number, Tail>()
   for (const { changes } of groups.toSorted((one, other) => one.sequence - other.sequence))
     for (const { kind, id, name, offset, batches } of changes) {
-      const tail = tails.get(id) ?? tails.set(id, { batches: [] }).get(id)!
+      const tail = tails.getOrInsertComputed(id, () => ({ batches: [] }))
       tail.name = name ?? tail.name
       if (kind === Kind.reset || kind === Kind.delete) tail.batches.length = 0
       const from = batches[0]?.baseOffset ?? offset

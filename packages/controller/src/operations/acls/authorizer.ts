@@ -87,12 +87,7 @@ export class Authorizer {
     if (image.acls !== this.#acls || this.#remembered.size >= mostRemembered) this.#remembered.clear()
     this.#acls = image.acls
     const key = `${resourceType} ${principal.length} ${principal}${resourceName}`
-    let acls = this.#remembered.get(key)
-    if (acls === undefined) {
-      acls = applyingAcls(image, principal, resource)
-      this.#remembered.set(key, acls)
-    }
-    return acls
+    return this.#remembered.getOrInsertComputed(key, () => applyingAcls(image, principal, resource))
   }
 }
 

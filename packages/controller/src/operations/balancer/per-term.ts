@@ -5,7 +5,6 @@
 export function perTerm<State>(create: () => State): (tx: { readonly looking: object }) => State {
   const states = new WeakMap<object, State>()
   return ({ looking }) => {
-    if (!states.has(looking)) states.set(looking, create())
-    return states.get(looking)!
+    return states.getOrInsertComputed(looking, create)
   }
 }

@@ -71,8 +71,7 @@ export const createDelegationToken: Operation = {
       tokenRequesterPrincipalType: 'User',
       tokenRequesterPrincipalName: principal.slice('User:'.length),
     }
-    const own = last.get(controller) ?? new Map<string, Uint8Array>()
-    last.set(controller, own)
+    const own = last.getOrInsertComputed(controller, () => new Map())
     if (answer instanceof Refusal) {
       own.delete(people.principalName)
       const nothing = { issueTimestampMs: 0, expiryTimestampMs: 0, maxTimestampMs: 0, tokenId: '' }

@@ -33,9 +33,9 @@ export class LinearizableReads {
     const { role, leaderId } = this.#loop.core
     if (role === 'leader') return this.#askCore()
     if (leaderId === undefined) throw this.#loop.notLeader(undefined)
-    if (!this.#unsent.has(leaderId)) this.#unsent.set(leaderId, Promise.withResolvers())
+    const { promise } = this.#unsent.getOrInsertComputed(leaderId, () => Promise.withResolvers())
     this.#turn.touch()
-    return this.#unsent.get(leaderId)!.promise
+    return promise
   }
 
   succeeded(readId: number, offset: Offset): void {

@@ -11,9 +11,8 @@ export async function countReplicas(
 ): Promise<ReadonlyMap<string, ReplicaCounts>> {
   const counts = new Map<string, ReplicaCounts>()
   for await (const partition of partitionsOfTopics(controllers, names)) {
-    const own = counts.get(partition.topic) ?? { settled: new Set(), moving: new Set() }
+    const own = counts.getOrInsertComputed(partition.topic, () => ({ settled: new Set(), moving: new Set() }))
     own[isMoving(partition) ? 'moving' : 'settled'].add(targetReplicas(partition).length)
-    counts.set(partition.topic, own)
   }
   return counts
 }

@@ -84,9 +84,7 @@ async function describeGroup({ brokers, first }: Cluster, groupId: string): Prom
   const rows = new Map<string, Partition>()
   const rowOf = (topic: string, partition: number): Partition => {
     const unknown = { committedOffset: null, endOffset: null, lag: null, memberId: null }
-    const row = rows.get(keyOf(topic, partition)) ?? { topic, partition, ...unknown }
-    rows.set(keyOf(topic, partition), row)
-    return row
+    return rows.getOrInsertComputed(keyOf(topic, partition), () => ({ topic, partition, ...unknown }))
   }
   for (const { name, partitions } of accepted(groupId, offsets.groups).topics)
     for (const { partitionIndex, committedOffset } of partitions)

@@ -61,8 +61,7 @@ export class History {
   }
 
   #note(path: string, { revision, value }: SettingVersion): void {
-    const versions = this.#settings.get(path) ?? []
-    this.#settings.set(path, versions)
+    const versions = this.#settings.getOrInsert(path, [])
     // A lagging node repeats changes that were seen on others.
     if (revision > (versions.at(-1)?.revision ?? -1)) versions.push({ revision, value })
   }

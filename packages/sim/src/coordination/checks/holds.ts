@@ -38,8 +38,7 @@ export class HoldCheck {
   /** Work begins. */
   begins(held: Held): void {
     const { name, limit, token } = held
-    const all = this.#held.get(name) ?? new Set()
-    this.#held.set(name, all.add(held))
+    this.#held.getOrInsertComputed(name, () => new Set()).add(held)
     check(!held.signal.aborted, 'no work begins after its signal', () => `${name} with token ${token}`)
     this.acts(held)
     const newest = this.#newest.get(name) ?? -1

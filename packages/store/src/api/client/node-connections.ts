@@ -65,8 +65,7 @@ export class NodeConnections {
   ): Promise<TaggedResponse> {
     const { connect } = this.#options
     this.#assertOpen()
-    const client = this.#clients.get(address) ?? connect(address)
-    this.#clients.set(address, client)
+    const client = this.#clients.getOrInsertComputed(address, () => connect(address))
     try {
       const request = { clusterId: this.#clusterId, storeId, message }
       return await client.request(executeApiFor(message), request, { timeoutMs })

@@ -93,7 +93,7 @@ function forwarded<D extends Definition, Tree extends object>(
   of: (node: StoreNode<D>) => Tree,
 ): Tree {
   const trees = new WeakMap<StoreNode<D>, Tree>()
-  const treeOf = (node: StoreNode<D>): Tree => trees.get(node) ?? trees.set(node, of(node)).get(node)!
+  const treeOf = (node: StoreNode<D>): Tree => trees.getOrInsertComputed(node, () => of(node))
   const copy = (part: Any, find: (tree: Tree) => Any): unknown =>
     typeof part === 'function'
       ? (...given: unknown[]) => nodes.withOpen((node) => find(treeOf(node))(...given))

@@ -445,9 +445,9 @@ const tags = new WeakMap<object, number>()
 
 /** Raft replaces its list of voters and never changes it, so each list is hashed once. */
 function tagOf(voters: RaftStatus['voters']): number {
-  if (!tags.has(voters))
-    tags.set(voters, crc32(JSON.stringify(voters.map(({ id, endpoints }) => [id, endpoints]))))
-  return tags.get(voters)!
+  return tags.getOrInsertComputed(voters, () =>
+    crc32(JSON.stringify(voters.map(({ id, endpoints }) => [id, endpoints]))),
+  )
 }
 
 function apply(follower: Follower, batches: readonly Batch[]): void {

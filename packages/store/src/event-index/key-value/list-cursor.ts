@@ -49,8 +49,7 @@ export class ListCursor {
     while (low < high) {
       const index = guesses.shift() ?? Math.floor((low + high) / 2)
       if (index < low || index >= high) continue
-      if (!read.has(index)) read.set(index, this.#postings.chunk(this.#term, index))
-      if (isPast(read.get(index)!)) high = index
+      if (isPast(read.getOrInsertComputed(index, () => this.#postings.chunk(this.#term, index)))) high = index
       else low = index + 1
     }
     this.#index = Math.max(0, low + shift)

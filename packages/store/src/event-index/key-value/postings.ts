@@ -38,8 +38,7 @@ export class Postings {
 
   /** Appends `offset`, unless the list ends with it. @throws IndexDamagedError */
   add(term: string, offset: number): void {
-    let head = this.#changed.get(term)
-    if (head === undefined) this.#changed.set(term, (head = this.#load(term)))
+    const head = this.#changed.getOrInsertComputed(term, () => this.#load(term))
     if (head.tail.at(-1) === offset) return
     if (head.tail.length === chunkLength) {
       this.#storage.put(chunkKey(term, head.chunks), this.#encode(head))

@@ -85,8 +85,7 @@ export class StateAudit {
     for (let count = 0; reader.left > 0 && count < reportedCheckpoints; count++) {
       const offset = reader.varint()
       const hash = reader.varint()
-      const hashes = this.#reported.get(offset) ?? new Map<number, number>()
-      this.#reported.set(offset, hashes.set(nodeId, hash))
+      const hashes = this.#reported.getOrInsertComputed(offset, () => new Map()).set(nodeId, hash)
       const own = this.#hashAt(offset)
       if (own !== undefined) hashes.set(this.#nodeId, own)
       if ([...hashes.values()].every((other) => other === hash)) continue

@@ -93,8 +93,10 @@ export class LeaderEntities {
 
   #await(pending: PendingCommand, entry: CachedEntity, key: EntityKey): Promise<void> {
     const { cache, clock, waitMs } = this.#options
-    const wait: Wait = this.#waits.get(pending) ?? { dueMs: clock.now() + waitMs, held: new Map() }
-    this.#waits.set(pending, wait)
+    const wait: Wait = this.#waits.getOrInsertComputed(pending, () => ({
+      dueMs: clock.now() + waitMs,
+      held: new Map(),
+    }))
     wait.held.set(entry.name, entry)
     return new Promise((resolve) => {
       const end = (failure?: Wait['failure']): void => {

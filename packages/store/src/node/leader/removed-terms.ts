@@ -28,8 +28,10 @@ export class RemovedTerms {
   /** Offsets must ascend. */
   add(offset: number, typeId: TypeId, tags: readonly string[]): void {
     const type = this.#catalog.nameOf(typeId)
-    const known = this.#byType.get(type) ?? { last: offset, lastByTag: new Map<string, number>() }
-    this.#byType.set(type, known)
+    const known = this.#byType.getOrInsertComputed(type, () => ({
+      last: offset,
+      lastByTag: new Map<string, number>(),
+    }))
     known.last = offset
     for (const tag of tags) known.lastByTag.set(tag, offset)
   }

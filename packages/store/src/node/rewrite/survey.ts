@@ -29,11 +29,12 @@ export class Survey {
     this.bytes += sizeOf(event)
     const typeId = this.#catalog.typeIdOf(record)
     if (!this.#isCandidate(typeId)) return
-    let found = this.differences.get(typeId)
-    if (found === undefined) {
-      found = { lacksTags: false, hasOtherTags: false, hasUnknownTags: false, unreadable: undefined }
-      this.differences.set(typeId, found)
-    }
+    const found = this.differences.getOrInsertComputed(typeId, () => ({
+      lacksTags: false,
+      hasOtherTags: false,
+      hasUnknownTags: false,
+      unreadable: undefined,
+    }))
     const own = this.#catalog.tagsOf(record)
     if (tags[0] === unknownTag) found.hasUnknownTags ||= own !== undefined
     else if (own === undefined) found.unreadable ??= event

@@ -111,9 +111,7 @@ export class MemberStatuses {
   }
 
   #peer(id: number): Peer {
-    const peer = this.#peers.get(id) ?? new Peer(id, this.#ordering, this.#clocks.own)
-    this.#peers.set(id, peer)
-    return peer
+    return this.#peers.getOrInsertComputed(id, () => new Peer(id, this.#ordering, this.#clocks.own))
   }
 
   #whyAway({ id, link, failure, restarts }: Peer): string {

@@ -84,11 +84,13 @@ export class TypeRegistry {
 
   /** The next event, at `offset`, has the tags that `tagger` gave it. */
   written(typeId: TypeId, tagger: Tagger, offset: number): void {
-    let state = this.#types.get(typeId)
-    if (state === undefined) {
-      state = { last: 0, writer: tagger, since: 0, version: tagsVersionOf(tagger), compared: [] }
-      this.#types.set(typeId, state)
-    }
+    const state = this.#types.getOrInsertComputed(typeId, () => ({
+      last: 0,
+      writer: tagger,
+      since: 0,
+      version: tagsVersionOf(tagger),
+      compared: [],
+    }))
     if (state.writer !== tagger) {
       if (comparedUntil(state, state.writer) >= state.since) setCompared(state, state.writer, state.last)
       state.writer = tagger

@@ -33,8 +33,7 @@ export function typeChecksumOf(root: Schema): string {
   for (const schema of numbers.keys()) {
     const def = defOf(schema)
     const children = childrenOf(schema).map(([step, child]) => {
-      if (!numbers.has(child)) numbers.set(child, numbers.size)
-      return [step, numbers.get(child)]
+      return [step, numbers.getOrInsert(child, numbers.size)]
     })
     const own = [
       Array.from(schema._zod.values ?? [], (value) => `${typeof value} ${String(value)}`),

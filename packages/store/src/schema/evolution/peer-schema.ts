@@ -71,9 +71,7 @@ export class PeerSchema {
   }
 
   #fieldsOf(fields: FieldShapes): FieldsCodec {
-    const codec = this.#codecs.get(fields) ?? fieldsOf(fields)
-    this.#codecs.set(fields, codec)
-    return codec
+    return this.#codecs.getOrInsertComputed(fields, () => fieldsOf(fields))
   }
 }
 

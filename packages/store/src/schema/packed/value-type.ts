@@ -70,7 +70,7 @@ export function typeTableOf(
 
   function idOf(schemas: AllOf = []): string {
     const targets = schemas.map((each) => (!isLegacy && defOf(each).type === 'lazy' ? resolved(each) : each))
-    for (const schema of targets) if (!ids.has(schema)) ids.set(schema, ids.size)
+    for (const schema of targets) ids.getOrInsert(schema, ids.size)
     return targets.map((schema) => ids.get(schema)).join()
   }
 
@@ -269,8 +269,7 @@ const objectFields = new WeakMap<object, readonly NamedField<AllOf>[]>()
 
 /** zod 4.0 calls the getters of a shape on every access, and recursion is recognized by identity. */
 function fieldsOf(def: z.core.$ZodObjectDef): readonly NamedField<AllOf>[] {
-  if (!objectFields.has(def)) objectFields.set(def, Object.entries(def.shape).map(fieldOf))
-  return objectFields.get(def)!
+  return objectFields.getOrInsertComputed(def, () => Object.entries(def.shape).map(fieldOf))
 }
 
 /** Before zod 4.5, `optin` is 'optional' for a default too. A type must not change with the version of zod. */
@@ -302,10 +301,9 @@ const unions = new WeakMap<Schema, WeakMap<Schema, Schema>>()
 
 /** Always the same union for the same schemas, because recursion is recognized by identity. */
 function eitherOf(one: Schema, other: Schema): Schema {
-  if (!unions.has(one)) unions.set(one, new WeakMap())
-  const known = unions.get(one)!
-  if (!known.has(other)) known.set(other, z.union([one, other]))
-  return known.get(other)!
+  return unions
+    .getOrInsertComputed(one, () => new WeakMap())
+    .getOrInsertComputed(other, () => z.union([one, other]))
 }
 
 function recordOf({ keyType, valueType, mode, partial }: z.core.$ZodRecordDef): Container<AllOf> {

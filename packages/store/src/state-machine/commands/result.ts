@@ -37,9 +37,7 @@ const detached = new WeakMap<Uint8Array, Uint8Array>()
 /** An encoded result that takes only its own size. A small Buffer keeps a whole slab of Node's pool in memory. */
 export function detachResult(bytes: Uint8Array): Uint8Array {
   if (bytes === nothing || bytes.length === bytes.buffer.byteLength) return bytes
-  let copy = detached.get(bytes)
-  if (copy === undefined) detached.set(bytes, (copy = new Uint8Array(bytes)))
-  return copy
+  return detached.getOrInsertComputed(bytes, () => new Uint8Array(bytes))
 }
 
 /** The outcome in an encoded result, without its content: nothing, or a refusal without details. Undefined if it is a value. */

@@ -305,8 +305,7 @@ export class Transaction extends RecordApplier {
 
   #memory(part: Memory<object>, scope: ScopePlan): object {
     const { memories } = this.#leading
-    const ofScope = memories.get(scope) ?? new Map<object, object>()
-    memories.set(scope, ofScope)
+    const ofScope = memories.getOrInsertComputed(scope, () => new Map())
     const known = ofScope.get(part)
     if (known !== undefined) return known
     // From what was before this command: it may still be refused.

@@ -153,11 +153,8 @@ export class EntityPlans {
 
   /** @throws STORE_DEFINITION_INVALID */
   of(entity: AnyEntity, scope: ScopePlan, name: string = 'an entity'): EntityPlan {
-    let plans = this.#plans.get(scope)
-    if (plans === undefined) this.#plans.set(scope, (plans = new WeakMap()))
-    let plan = plans.get(entity)
-    if (plan === undefined) plans.set(entity, (plan = new EntityPlan(entity, scope, this.catalog, name)))
-    return plan
+    const plans = this.#plans.getOrInsertComputed(scope, () => new WeakMap())
+    return plans.getOrInsertComputed(entity, () => new EntityPlan(entity, scope, this.catalog, name))
   }
 
   /** Resolves an entity outside a command: in the root, or else in the one scope that has its events. @throws STORE_DEFINITION_INVALID */

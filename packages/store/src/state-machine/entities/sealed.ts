@@ -77,11 +77,10 @@ function frozen<T extends object>(value: T): T {
 
 function gettersOf(prototype: object | null): readonly PropertyKey[] {
   if (prototype === null || builtIn.has(prototype.constructor?.name)) return []
-  if (!getters.has(prototype)) {
+  return getters.getOrInsertComputed(prototype, () => {
     const own = Reflect.ownKeys(prototype).filter(
       (key) => Reflect.getOwnPropertyDescriptor(prototype, key)!.get,
     )
-    getters.set(prototype, [...own, ...gettersOf(Object.getPrototypeOf(prototype) as object | null)])
-  }
-  return getters.get(prototype)!
+    return [...own, ...gettersOf(Object.getPrototypeOf(prototype) as object | null)]
+  })
 }

@@ -81,20 +81,18 @@ export class DryRun {
   }
 
   #differenceOf(handler: PartHandler): string | undefined {
-    if (!this.#narrowings.has(handler)) {
+    return this.#narrowings.getOrInsertComputed(handler, () => {
       const { name } = handler.slot
       const was = this.#differences.changeOf(handler)?.was
-      this.#narrowings.set(handler, was && partDifferences({ name, ...was }, { name, ...handler.shape })[0])
-    }
-    return this.#narrowings.get(handler)
+      return was && partDifferences({ name, ...was }, { name, ...handler.shape })[0]
+    })
   }
 
   #checkRecord(from: ByteReader): RejectedRow[] {
     const count = from.array() - 2
     const handler = this.#compiled.types.read(from)
     if (handler === undefined) return []
-    if (!this.#checks.has(handler)) this.#checks.set(handler, checkOf(handler, this.#differences))
-    const check = this.#checks.get(handler)
+    const check = this.#checks.getOrInsertComputed(handler, () => checkOf(handler, this.#differences))
     if (check === undefined) return []
     const { name: part } = handler.slot
     let shown: readonly Shown[]

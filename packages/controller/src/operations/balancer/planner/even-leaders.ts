@@ -54,8 +54,7 @@ function link(layout: Layout, links: Links, partition: number, change: 1 | -1): 
   if (own === undefined) return
   for (const host of replicas) {
     if (host === replicas[0] || host.role !== 'target') continue
-    let found = own.get(host)
-    if (found === undefined) own.set(host, (found = { partitions: [], count: 0 }))
+    const found = own.getOrInsertComputed(host, () => ({ partitions: [], count: 0 }))
     found.count += change
     if (change === 1) found.partitions.push(partition)
     else if (found.count === 0) own.delete(host)

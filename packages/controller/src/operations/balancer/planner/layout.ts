@@ -161,7 +161,7 @@ export class Layout {
   }
 
   #addHost({ brokerId, rack, role, isLeaving, isLow, hasDropped }: BrokerRole): Host {
-    if (!this.#racks.has(rack)) this.#racks.set(rack, this.#racks.size)
+    this.#racks.getOrInsert(rack, this.#racks.size)
     const host: Host = {
       index: this.hosts.length,
       brokerId,

@@ -184,7 +184,7 @@ export class TagComparison {
       const missing = this.#missingOf(event)
       if (missing?.length === 0) continue
       const typeId = this.#options.catalog.typeIdOf(event.record)
-      if (!found.firstFault.has(typeId)) found.firstFault.set(typeId, event.offset)
+      found.firstFault.getOrInsert(typeId, event.offset)
       if (missing !== undefined) found.lacking.set(typeId, event.offset)
       for (const tag of missing ?? []) found.missing.add(tag, event.offset)
     }

@@ -72,7 +72,7 @@ export async function exitsIn(
   for await (const name of objects.list(lineage === undefined ? 'exits/' : folderOf('exits', lineage))) {
     const child = parseExitName(name)
     const exit = child && (await objects.findJson(name, exitSchema).catch(ifUnusable(() => undefined)))
-    if (exit) all.set(lineageIn(name), (all.get(lineageIn(name)) ?? new Map<string, Exit>()).set(child, exit))
+    if (exit) all.getOrInsertComputed(lineageIn(name), () => new Map()).set(child, exit)
   }
   return all
 }

@@ -51,8 +51,7 @@ export class ChosenRows {
         if (!this.#selection.has(table, key, after)) throw notChosen()
         // A migration of this definition has dropped the row.
         if (isReset && after === undefined) continue
-        if (!rows.has(table)) rows.set(table, [])
-        rows.get(table)!.push({ key, after })
+        rows.getOrInsert(table, []).push({ key, after })
       }
     } catch (cause) {
       if (!(cause instanceof UnreadableBytesError)) throw cause

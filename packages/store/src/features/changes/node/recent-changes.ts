@@ -142,8 +142,7 @@ export class RecentChanges {
       journal.idleRounds = 0
       this.#journals.set(table, journal)
     }
-    for (const id of disjoint.keys())
-      this.#watchers.set(id, (this.#watchers.get(id) ?? new Set()).add(watcher))
+    for (const id of disjoint.keys()) this.#watchers.getOrInsertComputed(id, () => new Set()).add(watcher)
   }
 
   unwatch(watcher: Watcher): void {

@@ -37,8 +37,7 @@ export class Schedule {
 
   /** Adds an event that is due once the earlier ones of its key are removed. */
   addKeyed(offset: number, key: unknown): void {
-    const lane = this.#lanes.get(key) ?? { key, head: offset, waiting: [] }
-    this.#lanes.set(key, lane)
+    const lane = this.#lanes.getOrInsertComputed(key, () => ({ key, head: offset, waiting: [] }))
     this.#laneOf.set(offset, lane)
     if (lane.head === offset) return this.push(offset, 0)
     lane.waiting.splice(lane.waiting.findLastIndex((each) => each < offset) + 1, 0, offset)
