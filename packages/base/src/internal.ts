@@ -5,6 +5,8 @@
  */
 export { expiresSoon } from './expires-soon.ts'
 export { isInstance } from './is-instance.ts'
+export { isPlainObject } from './is-plain-object.ts'
+export { kindOf } from './kind-of.ts'
 export { onlyOptions } from './only-options.ts'
 export { defer } from './real-timers.ts'
 export { errorMessage, errorText, inspected, propertyOf } from './thrown-text.ts'

@@ -1,17 +1,9 @@
-import { isInstance } from '@quorate/base/internal'
+import { isInstance, isPlainObject } from '@quorate/base/internal'
 import { type ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import type { ByteWriter } from '../bytes/byte-writer.ts'
 import { cannotStore, inside, ValueError } from './value-error.ts'
 
-/**
- * Whether a value is a plain object: one whose prototype is the end of the chain, or none. Objects of another realm (a
- * test runner's) are plain too.
- */
-export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
-  const prototype: unknown = Object.getPrototypeOf(value)
-  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null
-}
+export { isPlainObject }
 
 /** Writes anything that is not an array or an object. @throws ValueError */
 export function writePrimitive(out: ByteWriter, value: unknown): void {

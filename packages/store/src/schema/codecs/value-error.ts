@@ -1,4 +1,7 @@
+import { kindOf } from '@quorate/base/internal'
 import { Marked } from '../definition/marked.ts'
+
+export { kindOf }
 
 /** A value cannot be stored, or its schema rejects it. `path` leads to it. */
 export class ValueError extends Error {
@@ -25,15 +28,4 @@ export function cannotStore(value: unknown): ValueError {
     return new ValueError(`${name}() applies only where a command or a migration could run a transform`)
   }
   return new ValueError(`${kindOf(value)} cannot be stored`)
-}
-
-/** The type of a value, for a message. */
-export function kindOf(value: unknown): string {
-  if (value === null) return 'null'
-  if (Array.isArray(value)) return 'an array'
-  if (typeof value === 'number' || typeof value === 'bigint' || typeof value === 'boolean') return `${value}`
-  if (typeof value !== 'object') return value === undefined ? 'undefined' : `a ${typeof value}`
-  if (Symbol.iterator in value && 'next' in value) return 'an iterator'
-  const { name } = (value.constructor ?? Object) as { name?: unknown }
-  return typeof name === 'string' && name !== 'Object' && name !== '' ? name : 'an object'
 }
