@@ -6,8 +6,9 @@ import type { OutgoingFrame, Peer, RequestContext } from '../transport.ts'
 import { AccessControl, type AccessOptions } from './access-control.ts'
 import { rangeOf } from './api-versions.ts'
 import type { Api, ApiVersion, HandledApi, RpcContext } from './api.ts'
-import { readBody } from './body.ts'
-import { refusal, RpcError } from './errors.ts'
+import { type BodyFormat, readBody } from './body.ts'
+import { refusal, RpcError, type RpcErrorDetails } from './errors.ts'
+import { plainFields } from './plain-data.ts'
 import type { Principal } from './principal.ts'
 import type { WireFormat, WireHeader } from './wire-format.ts'
 
@@ -103,7 +104,7 @@ export class Dispatcher {
       this.#access.authorize(api, asked, context.peer, principal)
       const answer = await handler(asked, new Call(context, version, principal, release))
       // At once, because the handler may reuse its result.
-      const encoded = this.#format.writeAnswer(answer, header, response)
+      const encoded = this.#writeAnswer(answer, header, api, response)
       const gate = responseGateOf(context.peer)
       if (gate === undefined) return encoded
       gate.logger ??= this.#logger
@@ -117,6 +118,16 @@ export class Dispatcher {
       return refused
     } finally {
       this.#inFlight--
+    }
+  }
+
+  #writeAnswer(answer: unknown, header: WireHeader, api: Api, body: BodyFormat<unknown>): OutgoingFrame {
+    try {
+      return this.#format.writeAnswer(answer, header, body)
+    } catch (err) {
+      // `#refuse` logs every error but an RpcError, and this one is the server's fault.
+      if (err instanceof RpcError) this.#logger.error({ err, api: api.name }, 'a response cannot be encoded')
+      throw err
     }
   }
 
@@ -142,10 +153,12 @@ export class Dispatcher {
   ): OutgoingFrame | undefined {
     const api = header && this.#handlers.get(header.apiKey)?.api.name
     if (error instanceof RpcError) {
-      try {
-        return this.#format.writeRefusal(error, header)
-      } catch (err) {
-        this.#logger.error({ err, api }, 'the details of an RpcError are not plain data')
+      for (const form of formsOf(error)) {
+        try {
+          return this.#format.writeRefusal(form, header)
+        } catch (err) {
+          this.#logger.error({ err, api, code: error.code }, 'the details of an RpcError are not plain data')
+        }
       }
     } else if (!context.signal.aborted) {
       this.#logger.error(
@@ -185,6 +198,16 @@ class Call implements RpcContext {
   get signal(): AbortSignal {
     return this.#context.signal
   }
+}
+
+/** `error` with ever fewer details. The caller acts on its code, so bad details must not hide it. */
+function* formsOf(error: RpcError): Generator<RpcError, void, undefined> {
+  yield error
+  const { code, message, retriable, throttleTimeMs } = error
+  const withDetails = (details: RpcErrorDetails): RpcError =>
+    new RpcError(code, message, details, { retriable, throttleTimeMs })
+  yield withDetails(plainFields(error.details))
+  yield withDetails({})
 }
 
 function formatsOf(api: Api, version: number): ApiVersion<unknown, unknown> {

@@ -15,7 +15,7 @@ export type RpcErrorCode =
   | 'RPC_UNKNOWN_API'
   | 'RPC_UNSUPPORTED_VERSION'
 
-/** Machine-readable details of an error, as plain data. */
+/** Machine-readable details of an error, as plain data. A field that holds anything else does not reach the caller. */
 export type RpcErrorDetails = Readonly<Record<string, unknown>>
 
 /**
