@@ -1,11 +1,4 @@
-import {
-  realClearImmediate,
-  realClearTimeout,
-  realNow,
-  realSetImmediate,
-  realSetTimeout,
-  realWallTime,
-} from './real-timers.ts'
+import { realImmediate, realNow, realTimeout, realWallTime } from './real-timers.ts'
 
 /** Cancels a timer or subscription. Calling it twice, or too late, does nothing. */
 export type Cancel = () => void
@@ -46,12 +39,9 @@ function machineClock({ keepsProcess }: { readonly keepsProcess: boolean }): Clo
       // An unreferenced immediate does not wake the event loop, so it would wait for the next unrelated event.
       if (delayMs <= 0 && keepsProcess) {
         // setTimeout waits at least a millisecond, which is too long for work that only yields between steps.
-        const turn = realSetImmediate(callback)
-        return () => realClearImmediate(turn)
+        return realImmediate(callback)
       }
-      const timer = realSetTimeout(callback, delayMs)
-      if (!keepsProcess) timer.unref()
-      return () => realClearTimeout(timer)
+      return realTimeout(callback, delayMs, keepsProcess)
     },
   }
   return clock

@@ -1,4 +1,4 @@
-import { defer, realSetImmediate } from './real-timers.ts'
+import { defer, realImmediate } from './real-timers.ts'
 
 /** Queues promise jobs. Node's `queueMicrotask` creates an async resource for each, which costs more than the job. */
 const resolved = Promise.resolve()
@@ -39,5 +39,5 @@ export function afterSending(action: () => void): void {
 
 /** Yields to the event loop, so that long work does not delay I/O and timers. */
 export function afterOthers(): Promise<void> {
-  return new Promise((resolve) => realSetImmediate(resolve))
+  return new Promise((resolve) => realImmediate(resolve))
 }

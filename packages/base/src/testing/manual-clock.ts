@@ -1,5 +1,5 @@
 import type { Cancel, Clock } from '../clock.ts'
-import { realSetImmediate } from '../real-timers.ts'
+import { realImmediate } from '../real-timers.ts'
 
 /** Options of {@link manualClock}. */
 export interface ManualClockOptions {
@@ -80,6 +80,6 @@ export function manualClock({ wallTime = Date.UTC(2026, 0) }: ManualClockOptions
 /** Resolves after every promise job that is ready, and every one those make ready. */
 function promiseJobs(): Promise<void> {
   return new Promise((resolve) => {
-    realSetImmediate(resolve)
+    realImmediate(resolve)
   })
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { childLogger, closers, type Closers } from '@quorate/base'
+import { backgroundClock, childLogger, closers, type Closers } from '@quorate/base'
 import { memoryPartitionStorage, openPartitionStorage, type PartitionStorage } from '@quorate/broker'
 import { anonymous } from '@quorate/transport'
 import { splitAddress } from '../config/address.ts'
@@ -53,7 +53,7 @@ export class EmbeddedNode {
       const directory = this.#parts.add(await openDirectory(path, { clusterId, nodeId: id }))
       const node = (this.node = await this.#open(directory))
       this.address = node.kafkaAddresses[0] ?? ''
-      await node.ready({ signal: AbortSignal.any([signal, AbortSignal.timeout(readyTimeoutMs)]) })
+      await readyInTime(node, signal)
     } catch (error) {
       await this.stop({ controlled: false })
       throw error
@@ -139,5 +139,18 @@ export class EmbeddedNode {
       storage: this.#parts.add(await openPartitionStorage({ path, logger: options.logger })),
       logDir: path,
     }
+  }
+}
+
+/** `AbortSignal.timeout` would expire when a test advances the mock timers of node:test. */
+async function readyInTime(node: Node, signal: AbortSignal): Promise<void> {
+  const late = new AbortController()
+  const cancel = backgroundClock.setTimer(readyTimeoutMs, () =>
+    late.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
+  )
+  try {
+    await node.ready({ signal: AbortSignal.any([signal, late.signal]) })
+  } finally {
+    cancel()
   }
 }
