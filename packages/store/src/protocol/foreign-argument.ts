@@ -1,6 +1,6 @@
+import { isPlainObject } from '@quorate/base/internal'
 import { inspect } from 'node:util'
 import type { Logger } from '@quorate/base'
-import { isPlainObject } from '../schema/codecs/plain-value.ts'
 
 /** The options of a read, a subscription or an erasure, except `signal`. */
 const queryKeys: ReadonlySet<string> = new Set([

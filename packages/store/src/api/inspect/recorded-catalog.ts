@@ -1,6 +1,6 @@
+import { isPlainObject } from '@quorate/base/internal'
 import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import { carried, type FieldsCodec } from '../../schema/codecs/fields.ts'
-import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 import type { Shape } from '../../schema/codecs/shape.ts'
 import { fieldsOf } from '../../schema/evolution/peer-schema.ts'
 import { typeIdOf } from '../../state-machine/events/event-catalog.ts'

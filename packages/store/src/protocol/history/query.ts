@@ -1,7 +1,7 @@
 import { inspect } from 'node:util'
+import { isPlainObject } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 import type { EventFilter, EventQuery } from '../../schema/definition/events.ts'
 import { tagsFault } from '../../schema/tags.ts'
 import type { EventCatalog, EventTerms } from '../../state-machine/events/event-catalog.ts'

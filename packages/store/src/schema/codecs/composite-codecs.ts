@@ -1,8 +1,9 @@
+import { isPlainObject } from '@quorate/base/internal'
 import { ByteReader } from '../bytes/byte-reader.ts'
 import { ByteWriter } from '../bytes/byte-writer.ts'
 import { type Codec, integerCodec, jsonOf, numberCodec, plainCodec, stringCodec } from './codec.ts'
 import type { FieldsCodec } from './fields.ts'
-import { isPlainObject, readName, writeName } from './plain-value.ts'
+import { readName, writeName } from './plain-value.ts'
 import { expected, inside, ValueError } from './value-error.ts'
 
 /** The bytes of `undefined`. */

@@ -1,3 +1,4 @@
+import { isPlainObject } from '@quorate/base/internal'
 import { ByteReader, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import type { ByteWriter } from '../bytes/byte-writer.ts'
 import { Marked } from '../definition/marked.ts'
@@ -6,7 +7,6 @@ import { parse } from '../zod/parse.ts'
 import type { Schema } from '../zod/walk.ts'
 import type { Check, Field } from './codec.ts'
 import { type ObjectReader, objectReaderOf, type ObjectWriter, objectWriterOf } from './object-functions.ts'
-import { isPlainObject } from './plain-value.ts'
 import type { FieldShapes } from './shape.ts'
 import { expected, inside, ValueError } from './value-error.ts'
 

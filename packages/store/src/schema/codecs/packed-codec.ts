@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base/internal'
+import { isInstance, isPlainObject } from '@quorate/base/internal'
 // Unlike the main entry point, this one loads no native addon.
 import { Packr } from 'msgpackr/pack'
 import { ByteReader, maxDepth, maxElements, UnreadableBytesError } from '../bytes/byte-reader.ts'
@@ -6,7 +6,6 @@ import { immutableDate, immutableMap, immutableSet } from '../bytes/immutable.ts
 import { ownBuffer, rowBuffer } from '../bytes/row-buffers.ts'
 import { Marked } from '../definition/marked.ts'
 import type { Codec } from './codec.ts'
-import { isPlainObject } from './plain-value.ts'
 import { cannotStore, inside, ValueError } from './value-error.ts'
 
 /** The extension around a packed value. Inside it, an older release can skip and carry a value that it cannot read. */

@@ -3,8 +3,6 @@ import { type ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-r
 import type { ByteWriter } from '../bytes/byte-writer.ts'
 import { cannotStore, inside, ValueError } from './value-error.ts'
 
-export { isPlainObject }
-
 /** Writes anything that is not an array or an object. @throws ValueError */
 export function writePrimitive(out: ByteWriter, value: unknown): void {
   switch (typeof value) {

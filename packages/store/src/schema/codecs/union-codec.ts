@@ -1,7 +1,8 @@
+import { isPlainObject, kindOf } from '@quorate/base/internal'
 import { UnreadableBytesError } from '../bytes/byte-reader.ts'
 import type { Codec, Composite } from './codec.ts'
-import { isPlainObject, readPrimitive } from './plain-value.ts'
-import { kindOf, ValueError } from './value-error.ts'
+import { readPrimitive } from './plain-value.ts'
+import { ValueError } from './value-error.ts'
 
 /**
  * Whether the type of a value decides its option, without refinements: at most one option takes arrays, and objects differ in

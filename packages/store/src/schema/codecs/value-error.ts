@@ -1,8 +1,6 @@
 import { kindOf } from '@quorate/base/internal'
 import { Marked } from '../definition/marked.ts'
 
-export { kindOf }
-
 /** A value cannot be stored, or its schema rejects it. `path` leads to it. */
 export class ValueError extends Error {
   override readonly name = 'ValueError'

@@ -3,10 +3,10 @@
  * command whether a written value is input. It cannot be made exact, and released programs depend on its results and its
  * refusals, so it is frozen. Do not add a rule here. Decision 55 has the reasons.
  */
+import { isPlainObject } from '@quorate/base/internal'
 import { z } from 'zod'
 import { maxDepth } from '../../schema/bytes/byte-reader.ts'
 import type { IsStored } from '../../schema/codecs/fields.ts'
-import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import { Marked } from '../../schema/definition/marked.ts'
 import { Converted, isConversion, mapElements, placesOf, schemasAt } from '../../schema/zod/conversions.ts'

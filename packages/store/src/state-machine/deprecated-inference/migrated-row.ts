@@ -1,5 +1,5 @@
+import { isPlainObject } from '@quorate/base/internal'
 import type { IsStored } from '../../schema/codecs/fields.ts'
-import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 import { isReadable } from '../../schema/evolution/shape-changes.ts'
 import { hasConversions } from '../../schema/zod/conversions.ts'
 import { parse } from '../../schema/zod/parse.ts'

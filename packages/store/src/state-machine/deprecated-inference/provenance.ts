@@ -1,4 +1,4 @@
-import { isPlainObject } from '../../schema/codecs/plain-value.ts'
+import { isPlainObject } from '@quorate/base/internal'
 import { isConversion, mapElements, placesOf, schemasAt, stepsOf } from '../../schema/zod/conversions.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
 import { type SourceText, sourceTextOf } from './source-text.ts'

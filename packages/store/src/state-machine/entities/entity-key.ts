@@ -7,7 +7,7 @@
  * again after a wait.
  */
 import { inspect } from 'node:util'
-import { isPlainObject } from '../../schema/codecs/plain-value.ts'
+import { isPlainObject } from '@quorate/base/internal'
 import { type Copy, type Fields, snapshotOf, watchKey } from './key-reads.ts'
 
 /** `evolve` may compute the name of a field, and each new one loads every state again. With more, all fields count. */

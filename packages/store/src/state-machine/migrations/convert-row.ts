@@ -1,6 +1,6 @@
+import { isPlainObject } from '@quorate/base/internal'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import type { Migration } from '../../schema/definition/migration.ts'
 import { writesOutput } from '../../schema/definition/writes.ts'
