@@ -38,3 +38,11 @@ t.test(
     t.equal(await wrong(client.read.balance, 60), 0)
   },
 )
+
+t.test('a long key with a leading byte order mark has a row of its own', async (t) => {
+  const client = (await Service.of(t, bank)).typed(bank)
+  const key = 'k'.repeat(100)
+  await client.execute.deposit(key, { cents: 20 })
+  t.equal(await client.execute.deposit(`\uFEFF${key}`, { cents: 5 }), 5)
+  t.equal(await client.read.balance(key), 20)
+})

@@ -13,10 +13,15 @@ const openContainers = new Float64Array(MAX_DEPTH + 1)
 /**
  * Walks over a MessagePack frame without decoding it.
  *
+ * @param onMark - is called for each long string that begins with U+FEFF
  * @returns what is wrong with it, or `undefined`: it is one complete value with nothing after it, within
  *   {@link MAX_DEPTH} and `maxValues`, and without extension types (but msgpackr's `undefined`)
  */
-export function messagePackFault(bytes: Uint8Array, maxValues = MAX_VALUES): string | undefined {
+export function messagePackFault(
+  bytes: Uint8Array,
+  maxValues = MAX_VALUES,
+  onMark?: () => void,
+): string | undefined {
   const end = bytes.length
   let position = 0
   let values = 0
@@ -48,8 +53,10 @@ export function messagePackFault(bytes: Uint8Array, maxValues = MAX_VALUES): str
       if (type <= 0xc3 && type !== 0xc1) continue
       if (type >= 0xc4 && type <= 0xc6) skip = length
       else if (type >= 0xca && type <= 0xd3) skip = NUMBER_BYTES[type - 0xca]!
-      else if (type >= 0xd9 && type <= 0xdb) skip = length
-      else if (type === 0xdc || type === 0xdd) children = length
+      else if (type >= 0xd9 && type <= 0xdb) {
+        skip = length
+        if (bytes[position] === 0xef && unsigned(bytes, position, 3) === 0xefbbbf) onMark?.()
+      } else if (type === 0xdc || type === 0xdd) children = length
       else if (type === 0xde || type === 0xdf) children = length * 2
       else if (type === 0xd4 && bytes[position] === 0) skip = 2
       else return `the type 0x${type.toString(16)} is not allowed`
@@ -67,14 +74,15 @@ export function messagePackFault(bytes: Uint8Array, maxValues = MAX_VALUES): str
 }
 
 /** Bytes of the length that follows each type from 0xc0 to 0xdf. */
-const LENGTH_WIDTH = [
+export const LENGTH_WIDTH = [
   0, 0, 0, 0, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4,
 ]
 
 /** Bytes of the numbers 0xca (float 32) to 0xd3 (int 64). */
-const NUMBER_BYTES = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8]
+export const NUMBER_BYTES = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8]
 
-function unsigned(bytes: Uint8Array, position: number, width: number): number {
+/** Reads a big-endian integer. */
+export function unsigned(bytes: Uint8Array, position: number, width: number): number {
   let value = 0
   for (let i = 0; i < width; i++) value = value * 256 + bytes[position + i]!
   return value

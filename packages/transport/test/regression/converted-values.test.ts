@@ -1,4 +1,5 @@
 /// <reference lib="esnext.temporal" />
+import { isDeepStrictEqual } from 'node:util'
 import { runInNewContext } from 'node:vm'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
@@ -134,3 +135,38 @@ t.test('the sender refuses exactly the nesting that the receiver would', async (
     await t.rejects(request([deepest]), { message: /^the request cannot be encoded.*nested deeper/ })
   }
 })
+
+t.test(
+  'a string of any length keeps a leading byte order mark, beside every other kind of value',
+  async (t) => {
+    const { request } = await serve(t, (body) => body)
+    const others = [
+      null,
+      undefined,
+      true,
+      -1,
+      200,
+      2 ** 20,
+      0.5,
+      2n ** 60n,
+      '',
+      'é'.repeat(20),
+      Buffer.from('ab'),
+      [],
+      {},
+    ]
+    const many = Object.fromEntries(Array.from({ length: 20 }, (_, index) => [index, Array(20).fill(index)]))
+    for (const length of [0, 61, 62, 300, 10_000]) {
+      const text = '\uFEFF' + 'a'.repeat(length)
+      const body = { others, text, [text]: [text], many }
+      t.ok(
+        isDeepStrictEqual(await request(body), {
+          ...((await request({ others, many })) as object),
+          text,
+          [text]: [text],
+        }),
+        `${length}`,
+      )
+    }
+  },
+)
