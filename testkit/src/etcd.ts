@@ -98,7 +98,9 @@ export async function startEtcd(
   const kill = (member: number): Promise<void> => terminate(running[member]!)
   const ask = async (path: string, body?: object, endpoint = endpoints[0], token = ''): Promise<unknown> => {
     const headers = token === '' ? {} : { authorization: token }
-    const options = { method: body === undefined ? 'GET' : 'POST', agent: false, headers, ...tls }
+    // A test may give the members a certificate for another address.
+    const trust = { ...tls, checkServerIdentity: () => undefined }
+    const options = { method: body === undefined ? 'GET' : 'POST', agent: false, headers, ...trust }
     const request = tls === undefined ? httpRequest : httpsRequest
     const asking = request(`${scheme}://${endpoint}/${path}`, options).end(body && JSON.stringify(body))
     const [answer] = (await once(asking, 'response')) as [IncomingMessage]

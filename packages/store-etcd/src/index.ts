@@ -5,4 +5,5 @@
  */
 export { etcd } from './etcd.ts'
 export type { EtcdOptions } from './etcd.ts'
-export type { EtcdAccess, EtcdTls } from './client.ts'
+export type { EtcdTls } from './channel-security.ts'
+export type { EtcdAccess } from './client.ts'
