@@ -23,6 +23,7 @@ import { describeFailure } from './failure.ts'
 import { fromKafkaHabits } from './kafka-habits.ts'
 import { recognizeStore, refuseStore } from './recognize-store.ts'
 import { escaping, type Terminal } from './terminal.ts'
+import { withoutQuotedArguments } from './usage.ts'
 
 /**
  * Runs the program with the arguments after its name.
@@ -40,7 +41,7 @@ export async function runProgram(
   let command: Command | undefined
   try {
     const warn = (text: string): void => fail(`warning: ${escapeControls(text)}`)
-    await buildProgram({ ...escaping(terminal), warn })
+    await withoutQuotedArguments(buildProgram({ ...escaping(terminal), warn }), argv)
       .hook('preAction', (_, chosen) => refuseStore((command = chosen), terminal.signal))
       .parseAsync([...fromKafkaHabits(argv)], {
         from: 'user',
