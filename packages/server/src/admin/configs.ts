@@ -1,4 +1,4 @@
-import { ConfigOperation, ConfigResource, ConfigSource } from '@quorate/controller'
+import { ConfigOperation, ConfigResource, ConfigSource, isSecret } from '@quorate/controller'
 import { invalidConfigWarning } from '@quorate/controller/internal'
 import { z } from 'zod'
 import { ServerError } from '../errors.ts'
@@ -27,6 +27,8 @@ export interface ConfigTarget {
   readonly name: string
 }
 
+const hidden = '(hidden)'
+
 const target = { kind: z.enum(Object.keys(configKinds) as ConfigKind[]), name: z.string() }
 
 /** What `configs describe --json` prints. */
@@ -52,6 +54,7 @@ type DescribedConfigs = z.output<typeof configsOutput>
 export const configChangesOutput = z.array(
   z.strictObject({
     ...target,
+    /** A sensitive value is `(hidden)`. */
     set: z.record(z.string(), z.string()),
     unset: z.array(z.string()),
     ...refusalFields,
@@ -124,7 +127,12 @@ export async function changeConfigs(
       changed.push({
         kind,
         name,
-        set: Object.fromEntries(set),
+        set: Object.fromEntries(
+          Array.from(set, ([config, value]) => [
+            config,
+            isSecret(configKinds[kind], config) ? hidden : value,
+          ]),
+        ),
         unset: [...unset],
         ...refusalOf(`${kind} ${name}`.trim(), outcomes[index] ?? {}),
       })
@@ -143,7 +151,7 @@ function resourceOf({ kind, name, set, unset }: ConfigChanges) {
 /**
  * Parses a resource kind, also in the plural that Kafka's tools use.
  *
- * @throws USAGE, also for kinds that other commands manage
+ * @throws USAGE, also for kinds that other commands manage. It does not quote an unknown word, which may be a config with its value
  */
 export function configKindOf(word: string): ConfigKind {
   const kind = Object.keys(configKinds).find((known) => word === known || word === `${known}s`)
@@ -154,11 +162,7 @@ export function configKindOf(word: string): ConfigKind {
       `${word} are not managed with quorate configs`,
       'Use quorate quotas for their quotas, and quorate users for passwords',
     )
-  throw new ServerError(
-    'USAGE',
-    `unknown resource type "${word}"`,
-    `Use one of ${Object.keys(configKinds).join(', ')}`,
-  )
+  throw new ServerError('USAGE', 'unknown resource type', `Use one of ${Object.keys(configKinds).join(', ')}`)
 }
 
 /** The warnings about changes that were accepted but have no effect. */
@@ -185,7 +189,7 @@ export function configsTable(described: DescribedConfigs): string {
       kind,
       name,
       config.name,
-      config.isSensitive ? '(hidden)' : (config.value ?? ''),
+      config.isSensitive ? hidden : (config.value ?? ''),
       config.source,
     ]),
   )

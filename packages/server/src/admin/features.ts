@@ -71,7 +71,7 @@ function levelIn(feature: string, level: string): number {
   if (/^\d{1,5}$/.test(level)) return Number(level)
   throw new ServerError(
     'USAGE',
-    `the level of ${feature} must be a number, not "${level}"`,
+    `the level of ${feature} must be a number`,
     'List the levels with quorate features list',
   )
 }

@@ -26,15 +26,19 @@ function plain(name: string): string {
 /**
  * The pairs in arguments such as `retention.ms=1000`.
  *
- * @throws USAGE: one has no name or no `=`, or a name comes twice
+ * @throws USAGE: one has no name or no `=`, or a name comes twice. It quotes no value, which may be a password
  */
 export function pairsOf(given: readonly string[]): ReadonlyMap<string, string> {
   const pairs = new Map<string, string>()
-  for (const pair of given) {
+  for (const [index, pair] of given.entries()) {
     const at = pair.indexOf('=')
     const name = pair.slice(0, at).trim()
     if (at < 1 || name === '')
-      throw new ServerError('USAGE', `"${pair}" is not a name=value pair`, 'Write it like retention.ms=1000')
+      throw new ServerError(
+        'USAGE',
+        `setting ${index + 1} of ${given.length} is not a name=value pair`,
+        'Write it like retention.ms=1000',
+      )
     if (pairs.has(name)) throw new ServerError('USAGE', `${name} is given twice`, 'Remove one of them')
     pairs.set(name, pair.slice(at + 1))
   }

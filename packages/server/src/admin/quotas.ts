@@ -112,5 +112,5 @@ function entityText(parts: z.output<typeof entity>): string {
 function numberIn(key: string, value: string): number {
   const number = Number(value)
   if (value.trim() !== '' && Number.isFinite(number)) return number
-  throw new ServerError('USAGE', `${key} must be a number, not "${value}"`, 'Write it without a unit')
+  throw new ServerError('USAGE', `${key} must be a number`, 'Write it without a unit')
 }

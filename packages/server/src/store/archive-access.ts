@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises'
-import { type Logger, silentLogger } from '@quorate/base'
+import { errorCode, type Logger, silentLogger } from '@quorate/base'
 import { type ArchiveAccess, directoryBucket } from '@quorate/store'
 import { ServerError } from '../errors.ts'
 
@@ -37,11 +37,12 @@ async function bucketOf(
         '--folder and --region are for an S3 bucket',
         'Give --archive the whole path of the directory',
       )
+    // The value may be the address of a bucket with a login, but without a scheme.
     const hint = 'Give --archive a directory, or the https address of an S3 bucket'
     const found = await stat(url).catch((cause: unknown) => {
-      throw new ServerError('USAGE', `${url} is no directory (${(cause as Error).message})`, hint, { cause })
+      throw new ServerError('USAGE', `--archive is not a directory (${errorCode(cause)})`, hint, { cause })
     })
-    if (!found.isDirectory()) throw new ServerError('USAGE', `${url} is no directory`, hint)
+    if (!found.isDirectory()) throw new ServerError('USAGE', '--archive is not a directory', hint)
     return directoryBucket(url)
   }
   const {

@@ -12,6 +12,16 @@ import {
 import { configPairs } from '../../src/cli/config-pairs.ts'
 import { openCluster } from './cluster.ts'
 
+t.test('the result of a change hides a password', async (t) => {
+  await using cluster = await openCluster({ path: t.testdir() })
+  const set = new Map([
+    ['ssl.key.password', 'hunter'],
+    ['log.segment.bytes', '2000000'],
+  ])
+  const [changed] = await changeConfigs(cluster, [{ kind: 'cluster', name: '', set, unset: [] }])
+  t.same(changed?.set, { 'ssl.key.password': '(hidden)', 'log.segment.bytes': '2000000' })
+})
+
 t.test('configs are set, shown with their source, and unset', async (t) => {
   await using cluster = await openCluster({ path: t.testdir() })
   await cluster.execute.createTopics({ topics: [{ name: 'orders' }] })

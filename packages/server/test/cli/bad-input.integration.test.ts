@@ -173,10 +173,10 @@ t.test('a frame over the limit ends its connection and no other; the log says wh
 
 t.test('wrong usage is one line too, and ends with 2', async (t) => {
   failsWith(t, await run(['start']), 'USAGE', /--config/)
-  failsWith(t, await run(['begin']), 'USAGE', /unknown command 'begin'/)
+  failsWith(t, await run(['begin']), 'USAGE', /unknown command after quorate\./)
   failsWith(t, await run([]), 'USAGE', /a command is missing/)
-  failsWith(t, await run(['describe', 'weather', '--bootstrap', 'a:1']), 'USAGE', /weather/)
-  failsWith(t, await run(['describe', '--bootstrap', 'nonsense']), 'BOOTSTRAP_INVALID', /nonsense/)
+  failsWith(t, await run(['describe', 'weather', '--bootstrap', 'a:1']), 'USAGE', /<what> is invalid/)
+  failsWith(t, await run(['describe', '--bootstrap', 'nonsense']), 'BOOTSTRAP_INVALID', /entry 1 of 1/)
 })
 
 t.test('format needs to know the cluster, and the same one everywhere', async (t) => {

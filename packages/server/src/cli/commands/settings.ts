@@ -123,6 +123,9 @@ function changing(
   changes: { readonly set: ReadonlyMap<string, string>; readonly unset: readonly string[] },
 ) {
   if (changes.set.size + changes.unset.length === 0) throw missing('a config', 'Pass at least one')
+  // The result would print the value, as part of a name.
+  if (changes.unset.some((name) => name.includes('=')))
+    throw new ServerError('USAGE', 'a config to remove has a value', 'Pass only its name')
   return { ...target, ...changes }
 }
 
