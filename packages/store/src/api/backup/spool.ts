@@ -45,10 +45,19 @@ export async function spool(
     !(needsFile || hasHistory(Buffer.concat(first)))
   )
     return { source: whole(), [Symbol.asyncDispose]: keep }
+  try {
+    return await copied(whole(), signal)
+  } finally {
+    // If the file cannot be created, `whole` never starts, and so does not close the source.
+    await rest.return()
+  }
+}
+
+async function copied(pieces: AsyncIterable<Uint8Array>, signal: AbortSignal | undefined): Promise<Spooled> {
   const directory = await makeTemporaryDirectory('quorate-restore-')
   const remove = (): Promise<void> => removeTemporaryDirectory(directory)
   const source = join(directory, 'backup')
-  await writeDestination(source, whole(), signal).catch((error: unknown) =>
+  await writeDestination(source, pieces, signal).catch((error: unknown) =>
     remove().then(() => Promise.reject(error)),
   )
   return { source, [Symbol.asyncDispose]: remove }
