@@ -3,8 +3,9 @@
  *
  * @packageDocumentation
  */
-import { type FileHandle, mkdir, open, rename } from 'node:fs/promises'
+import { mkdir, rename } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
+import { type OpenFile, openFile } from './internal-files.ts'
 
 /**
  * Atomically replaces or creates the file `path`. After a crash it holds either the old or the new bytes: they are written to
@@ -20,10 +21,10 @@ export async function replaceFile(path: string, bytes: Uint8Array, after?: Promi
   // Each step waits for a thread of the pool, which is slow on a busy machine. So steps that need no order overlap.
   const opening = openDirectory(dirname(path))
   opening.catch(() => undefined)
-  let file: FileHandle | undefined
+  let file: OpenFile | undefined
   try {
-    file = await open(aside, 'w', 0o600)
-    await file.writeFile(bytes)
+    file = await openFile(aside, 'w', 0o600)
+    await file.write(bytes)
     await file.sync()
     await after
     await Promise.all([file.close(), rename(aside, path)])
@@ -66,6 +67,6 @@ export async function syncDirectory(path: string): Promise<void> {
   }
 }
 
-async function openDirectory(path: string): Promise<FileHandle | undefined> {
-  return process.platform === 'win32' ? undefined : open(path, 'r')
+async function openDirectory(path: string): Promise<OpenFile | undefined> {
+  return process.platform === 'win32' ? undefined : openFile(path, 'r')
 }

@@ -7,7 +7,7 @@ export function publicFiles(projects: readonly Project[]): Map<string, string> {
   const files = new Map<string, string>()
   for (const { directory, manifest } of projects.filter(isPublished)) {
     for (const [path, target] of Object.entries(manifest.exports ?? {}))
-      if (target.endsWith('.ts') && path !== './internal')
+      if (target.endsWith('.ts') && !path.startsWith('./internal'))
         files.set(path.replace('.', manifest.name), join(directory, target))
     for (const [command, target] of Object.entries(manifest.bin ?? {}))
       files.set(command, join(directory, target))

@@ -1,4 +1,4 @@
-import type { FileHandle } from 'node:fs/promises'
+import type { OpenFile } from '@quorate/base/internal-files'
 
 export const windowBytes = 1024 * 1024
 
@@ -12,12 +12,12 @@ export interface ByteSource {
 /** Reads a file through one reused buffer. Allocating a buffer for a whole table costs more than verifying it. */
 export class FileWindow implements ByteSource {
   readonly length: number
-  readonly #file: FileHandle
+  readonly #file: OpenFile
   #buffer = Buffer.alloc(0)
   #start = 0
   #end = 0
 
-  constructor(file: FileHandle, length: number) {
+  constructor(file: OpenFile, length: number) {
     this.#file = file
     this.length = length
   }
@@ -30,7 +30,7 @@ export class FileWindow implements ByteSource {
       this.#start = this.#end = offset
       while (this.#end < offset + wanted) {
         const filled = this.#end - offset
-        const { bytesRead } = await this.#file.read(this.#buffer, filled, wanted - filled, this.#end)
+        const bytesRead = await this.#file.read(this.#buffer, filled, wanted - filled, this.#end)
         if (bytesRead === 0) throw new RangeError('the file ends early')
         this.#end += bytesRead
       }

@@ -1,6 +1,7 @@
-import { open, readFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isInstance } from '@quorate/base'
+import { openFile } from '@quorate/base/internal-files'
 import { ByteReader } from '../format/varint.ts'
 import type { Finding } from '../recovery-report.ts'
 import { scanRecordLog } from './record-log.ts'
@@ -61,7 +62,7 @@ export async function auditManifest(directory: string): Promise<ManifestAudit> {
   const edits = new Edits()
   let tornAt: number | undefined
   try {
-    const file = await open(join(directory, name), 'r')
+    const file = await openFile(join(directory, name), 'r')
     try {
       const scan = await scanRecordLog(file, {
         maxKeptBytes: maxRecordBytes,
@@ -91,7 +92,7 @@ export async function auditManifest(directory: string): Promise<ManifestAudit> {
 /** Removes a torn last record. LevelDB ignores one that is cut short, but refuses to open if its checksum fails. */
 export async function dropTornRecord(directory: string, { name, tornAt }: Manifest): Promise<void> {
   if (tornAt === undefined) return
-  const file = await open(join(directory, name), 'r+')
+  const file = await openFile(join(directory, name), 'r+')
   try {
     await file.truncate(tornAt)
     await file.sync()

@@ -1,4 +1,4 @@
-import type { FileHandle } from 'node:fs/promises'
+import type { OpenFile } from '@quorate/base/internal-files'
 import { maskedChecksum } from './coding.ts'
 
 /** LevelDB divides its write-ahead logs and manifests into blocks of this size. */
@@ -48,7 +48,7 @@ export interface RecordVisitor {
  * the start of a whole record are damage, and so is a bad record whose header says that it ends before the file does. Other bad
  * bytes may be either, and are reported as torn.
  */
-export async function scanRecordLog(file: FileHandle, visitor: RecordVisitor): Promise<RecordLogScan> {
+export async function scanRecordLog(file: OpenFile, visitor: RecordVisitor): Promise<RecordLogScan> {
   const scanner = new RecordScanner(visitor)
   const buffer = Buffer.allocUnsafe(readBytes)
   let position = 0
@@ -61,10 +61,10 @@ export async function scanRecordLog(file: FileHandle, visitor: RecordVisitor): P
   }
 }
 
-async function fill(file: FileHandle, buffer: Uint8Array, position: number): Promise<number> {
+async function fill(file: OpenFile, buffer: Uint8Array, position: number): Promise<number> {
   let filled = 0
   while (filled < buffer.length) {
-    const { bytesRead } = await file.read(buffer, filled, buffer.length - filled, position + filled)
+    const bytesRead = await file.read(buffer, filled, buffer.length - filled, position + filled)
     if (bytesRead === 0) break
     filled += bytesRead
   }

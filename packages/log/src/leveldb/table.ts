@@ -1,5 +1,5 @@
-import { open } from 'node:fs/promises'
 import { isInstance } from '@quorate/base'
+import { openFile } from '@quorate/base/internal-files'
 import { ByteReader } from '../format/varint.ts'
 import { maskedChecksum } from './coding.ts'
 import { type ByteSource, FileWindow, windowBytes } from './file-window.ts'
@@ -24,8 +24,8 @@ export interface TableDamage {
 
 /** {@link verifyTable} for the file at `path`. @throws what the file system throws */
 export async function verifyTableFile(path: string): Promise<TableDamage | undefined> {
-  await using file = await open(path)
-  return await verifyTable(new FileWindow(file, (await file.stat()).size))
+  await using file = await openFile(path, 'r')
+  return await verifyTable(new FileWindow(file, await file.size()))
 }
 
 /**

@@ -1,5 +1,5 @@
-import { open } from 'node:fs/promises'
 import { join } from 'node:path'
+import { openFile } from '@quorate/base/internal-files'
 import type { Finding } from '../recovery-report.ts'
 import { scanRecordLog } from './record-log.ts'
 
@@ -39,7 +39,7 @@ export async function auditWriteAheadLogs(logs: WriteAheadLogs): Promise<WriteAh
   let expected: number | undefined
   for (const number of logs.numbers) {
     const name = fileName(number)
-    const file = await open(join(logs.directory, name), 'r')
+    const file = await openFile(join(logs.directory, name), 'r')
     try {
       const scan = await scanRecordLog(file, {
         maxKeptBytes: batchHeaderBytes,

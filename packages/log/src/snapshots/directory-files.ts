@@ -1,7 +1,7 @@
-import { open, readdir, rename, rm, stat } from 'node:fs/promises'
-import type { FileHandle } from 'node:fs/promises'
+import { readdir, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { syncDirectory } from '@quorate/base/durable-file'
+import { type OpenFile, openFile } from '@quorate/base/internal-files'
 import type { SnapshotFile, SnapshotFiles } from './snapshot-files.ts'
 
 /** Snapshots in a directory of the file system. */
@@ -13,13 +13,13 @@ export function directoryFiles(directory: string): SnapshotFiles {
       const files = entries.filter((entry) => entry.isFile())
       return Promise.all(files.map(async ({ name }) => ({ name, bytes: (await stat(pathOf(name))).size })))
     },
-    create: async (name) => appendable(await open(pathOf(name), 'w')),
+    create: async (name) => appendable(await openFile(pathOf(name), 'w')),
     read: async (name, position, length) => {
-      await using file = await open(pathOf(name), 'r')
+      await using file = await openFile(pathOf(name), 'r')
       const bytes = Buffer.allocUnsafe(length)
       let filled = 0
       while (filled < length) {
-        const { bytesRead } = await file.read(bytes, filled, length - filled, position + filled)
+        const bytesRead = await file.read(bytes, filled, length - filled, position + filled)
         if (bytesRead === 0) break
         filled += bytesRead
       }
@@ -31,14 +31,6 @@ export function directoryFiles(directory: string): SnapshotFiles {
   }
 }
 
-function appendable(file: FileHandle): SnapshotFile {
-  let closed: Promise<void> | undefined
-  return {
-    append: async (bytes) => {
-      let written = 0
-      while (written < bytes.byteLength) written += (await file.write(bytes, written)).bytesWritten
-    },
-    sync: () => file.sync(),
-    close: () => (closed ??= file.close()),
-  }
+function appendable(file: OpenFile): SnapshotFile {
+  return { append: (bytes) => file.write(bytes), sync: () => file.sync(), close: () => file.close() }
 }

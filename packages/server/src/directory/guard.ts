@@ -1,4 +1,4 @@
-import { open, type FileHandle } from 'node:fs/promises'
+import { type OpenFile, openLockFile } from '@quorate/base/internal-files'
 import { tryLockFile } from '@quorate/log/internal'
 import { ServerError } from '../errors.ts'
 import { layoutOf } from './layout.ts'
@@ -31,18 +31,17 @@ export async function guardDirectory(
   const file = await openGuard(path, create ? 'a+' : readOnly ? 'r' : 'r+')
   try {
     if (!tryLockFile(file.fd, { shared: readOnly })) throw await inUse(directory, file)
-    if (!readOnly) await file.truncate(0).then(() => file.write(`${process.pid}\n`, 0))
+    if (!readOnly) await file.truncate(0).then(() => file.write(Buffer.from(`${process.pid}\n`)))
   } catch (error) {
     await file.close()
     throw error
   }
-  const close = once(() => file.close())
-  return { close, [Symbol.asyncDispose]: close }
+  return file
 }
 
-async function openGuard(path: string, flags: string): Promise<FileHandle> {
+async function openGuard(path: string, flags: string): Promise<OpenFile> {
   try {
-    return await open(path, flags)
+    return await openLockFile(path, flags)
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException
     if (code === 'ENOENT') {
@@ -57,17 +56,13 @@ async function openGuard(path: string, flags: string): Promise<FileHandle> {
   }
 }
 
-async function inUse(directory: string, file: FileHandle): Promise<ServerError> {
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(32), 0, 32, 0)
+async function inUse(directory: string, file: OpenFile): Promise<ServerError> {
+  const buffer = Buffer.alloc(32)
+  const bytesRead = await file.read(buffer, 0, buffer.length, 0)
   const holder = buffer.toString('utf8', 0, bytesRead).trim()
   return new ServerError(
     'DIRECTORY_IN_USE',
     `${directory} is in use by another process${holder === '' ? '' : ` (pid ${holder})`}`,
     'Stop that process first, or give this node its own directory',
   )
-}
-
-function once(close: () => Promise<void>): () => Promise<void> {
-  let closed: Promise<void> | undefined
-  return () => (closed ??= close())
 }

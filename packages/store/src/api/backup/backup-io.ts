@@ -1,9 +1,10 @@
 import { createReadStream } from 'node:fs'
-import { open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { realpath, rename, rm, stat } from 'node:fs/promises'
 import { dirname, isAbsolute, sep } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { afterOthers, isInstance, randomId, systemRandom } from '@quorate/base'
 import { syncDirectory } from '@quorate/base/durable-file'
+import { openFile } from '@quorate/base/internal-files'
 import { StoreError } from '../../errors.ts'
 
 /** Where a backup is read from: the path of a file, or a stream of bytes. */
@@ -65,13 +66,13 @@ async function replaceFile(given: string, pieces: AsyncIterable<Uint8Array>): Pr
     throw new StoreError('STORE_BACKUP_IO', message, { path: given })
   }
   const partial = `${path}.${randomId(systemRandom)}.partial`
-  const handle = await open(partial, 'wx', 0o600)
+  const file = await openFile(partial, 'wx', 0o600)
   try {
     try {
-      await writeFile(handle, pieces)
-      await handle.sync()
+      for await (const piece of pieces) await file.write(piece)
+      await file.sync()
     } finally {
-      await handle.close()
+      await file.close()
     }
     await rename(partial, path)
   } catch (error) {

@@ -1,7 +1,8 @@
-import { open, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { randomId, systemRandom } from '@quorate/base'
+import { openFile } from '@quorate/base/internal-files'
 import type { ScratchFile, ScratchPlace } from '../../client/events/spool.ts'
 
 /** @param directory - by default the system's temporary one */
@@ -12,11 +13,15 @@ export function scratchPlace(directory?: string): ScratchPlace {
 /** Opens a file and deletes its name, so that neither a crash nor a purge leaves its contents behind. */
 async function openScratchFile(directory: string = tmpdir()): Promise<ScratchFile> {
   const path = join(directory, `quorate-scratch-${randomId(systemRandom)}`)
-  const handle = await open(path, 'ax+', 0o600)
-  await rm(path).catch((error: unknown) => handle.close().then(() => Promise.reject(error)))
+  const file = await openFile(path, 'ax+', 0o600)
+  await rm(path).catch((error: unknown) => file.close().then(() => Promise.reject(error)))
   return {
-    append: (bytes) => handle.appendFile(bytes),
-    read: async (position, length) => (await handle.read(Buffer.alloc(length), 0, length, position)).buffer,
-    close: () => handle.close(),
+    append: (bytes) => file.write(bytes),
+    async read(position, length) {
+      const bytes = Buffer.alloc(length)
+      await file.read(bytes, 0, length, position)
+      return bytes
+    },
+    close: () => file.close(),
   }
 }

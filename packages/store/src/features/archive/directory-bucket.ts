@@ -1,7 +1,8 @@
-import { mkdir, open, opendir, readdir, readFile, rename, rm, stat } from 'node:fs/promises'
+import { mkdir, opendir, readdir, readFile, rename, rm, stat } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { errorCode, randomId, systemClock, systemRandom } from '@quorate/base'
 import { syncDirectory } from '@quorate/base/durable-file'
+import { openFile } from '@quorate/base/internal-files'
 import { type Bucket, scannedNames } from './bucket.ts'
 
 const validName = /^[a-z0-9-]+(?:\/[a-z0-9-]+)*\/?$/
@@ -108,8 +109,8 @@ async function replace(file: string, bytes: Uint8Array, partials: string): Promi
   for (const directory of [partials, dirname(file)]) await makeDurable(directory)
   const partial = join(partials, randomId(systemRandom))
   try {
-    await using handle = await open(partial, 'wx', 0o600)
-    await handle.writeFile(bytes)
+    await using handle = await openFile(partial, 'wx', 0o600)
+    await handle.write(bytes)
     await handle.sync()
     await rename(partial, file)
   } catch (error) {
