@@ -75,7 +75,7 @@ function compare(
   return inDirectory(async (directory) => {
     const starts = [startOurs()]
     if (release !== undefined) starts.push(startOurs(release))
-    else if (isInstalled('go', { peer, needs: 'Go 1.26 or newer' })) {
+    else if (isInstalled('go', { peer, needs: 'Go 1.27 or newer' })) {
       const binary = await buildPeer(program, directory)
       starts.push((path) => startPeer(binary, path))
     }

@@ -20,7 +20,7 @@ export async function buildPeer(name: string, directory: string): Promise<string
     await promisify(execFile)('go', ['build', '-o', binary, '.'], { cwd: source })
   } catch (cause) {
     const missing = (cause as NodeJS.ErrnoException).code === 'ENOENT'
-    const advice = missing ? 'install Go 1.26 or newer' : (cause as Error).message
+    const advice = missing ? 'install Go 1.27 or newer' : (cause as Error).message
     throw new Error(`the peer ${name} cannot be built: ${advice}`, { cause })
   }
   return binary

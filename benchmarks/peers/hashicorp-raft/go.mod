@@ -1,9 +1,10 @@
 module quorate.invalid/benchmarks/hashicorp-raft
 
-go 1.25
+go 1.27
 
 require (
 	github.com/hashicorp/go-hclog v1.6.3
+	// The latest approved release: v1.8.0 is published, but is not approved for use here.
 	github.com/hashicorp/raft v1.7.3
 	github.com/hashicorp/raft-wal v0.4.0
 )

@@ -2,7 +2,7 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buildOnce, buildStep, cache, type Suite } from './suite.ts'
 
-const version = 'v1.22.4'
+const version = 'v1.22.6'
 const root = join(cache, `franz-go-${version}`)
 const outcomes = { PASS: 'passed', FAIL: 'failed', SKIP: 'skipped' } as const
 
