@@ -56,7 +56,7 @@ export const diagnosis = defineCampaign({
   name: 'diagnosis',
   help: `Hangs a disk, lets a certificate expire and blocks the followers, and reads quorate store status at one address.
 Fails unless the first problem names the cause within 30 s, no node may stop meanwhile, and its advice ends every problem within 30 s.
-It needs Linux and a C compiler.`,
+It needs Linux and a C23 compiler.`,
   flags: {},
   operands: Object.keys(faults),
   async run({ directory, operands, addRow }) {

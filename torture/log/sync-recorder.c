@@ -31,14 +31,14 @@ static const char *under;
 static const char *graves;
 static int journal = -1;
 
-__attribute__((constructor)) static void start(void) {
+[[gnu::constructor]] static void start(void) {
   under = getenv("QUORATE_RECORD_UNDER");
   graves = getenv("QUORATE_RECORD_GRAVES");
   const char *path = getenv("QUORATE_RECORD_JOURNAL");
   if (path != NULL) journal = syscall(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
 }
 
-#define REAL(name, ...) ((__typeof__(&name))dlsym(RTLD_NEXT, #name))(__VA_ARGS__)
+#define REAL(name, ...) ((typeof(&name))dlsym(RTLD_NEXT, #name))(__VA_ARGS__)
 
 static int watched(const char *path) {
   return journal >= 0 && under != NULL && path != NULL && strncmp(path, under, strlen(under)) == 0;
@@ -126,11 +126,11 @@ static FILE *recorded_fopen(FILE *(*real)(const char *, const char *), const cha
 }
 
 FILE *fopen(const char *path, const char *mode) {
-  return recorded_fopen((__typeof__(&fopen))dlsym(RTLD_NEXT, "fopen"), path, mode);
+  return recorded_fopen((typeof(&fopen))dlsym(RTLD_NEXT, "fopen"), path, mode);
 }
 
 FILE *fopen64(const char *path, const char *mode) {
-  return recorded_fopen((__typeof__(&fopen))dlsym(RTLD_NEXT, "fopen64"), path, mode);
+  return recorded_fopen((typeof(&fopen))dlsym(RTLD_NEXT, "fopen64"), path, mode);
 }
 
 int rename(const char *from, const char *to) {
@@ -203,9 +203,9 @@ static int recorded_sync(int fd, int (*real)(int)) {
   return result;
 }
 
-int fsync(int fd) { return recorded_sync(fd, (__typeof__(&fsync))dlsym(RTLD_NEXT, "fsync")); }
+int fsync(int fd) { return recorded_sync(fd, (typeof(&fsync))dlsym(RTLD_NEXT, "fsync")); }
 
-int fdatasync(int fd) { return recorded_sync(fd, (__typeof__(&fdatasync))dlsym(RTLD_NEXT, "fdatasync")); }
+int fdatasync(int fd) { return recorded_sync(fd, (typeof(&fdatasync))dlsym(RTLD_NEXT, "fdatasync")); }
 
 int fflush_unlocked(FILE *file) {
   int result = REAL(fflush_unlocked, file);

@@ -23,7 +23,7 @@ export function compileRecorder(directory: string): Promise<string> {
  * Compiles the C file `source` into `directory`.
  *
  * @returns the library, to be preloaded
- * @throws if there is no C compiler, or no way to preload a library
+ * @throws if there is no C23 compiler, or no way to preload a library
  */
 export async function compileLibrary(source: string, directory: string): Promise<string> {
   if (process.platform !== 'linux')
@@ -32,6 +32,7 @@ export async function compileLibrary(source: string, directory: string): Promise
   const compiler = process.env['CC'] ?? 'cc'
   try {
     await promisify(execFile)(compiler, [
+      '-std=c23',
       '-O2',
       '-shared',
       '-fPIC',
@@ -43,7 +44,7 @@ export async function compileLibrary(source: string, directory: string): Promise
     ])
   } catch (cause) {
     throw new Error(
-      `this campaign needs a C compiler, and '${compiler}' failed: install gcc or clang, or set CC`,
+      `this campaign needs a C23 compiler, and '${compiler}' failed: install GCC 16, or set CC`,
       { cause },
     )
   }
