@@ -36,7 +36,7 @@ export interface KafkaAnswer {
   readonly faults?: readonly string[]
 }
 
-/** Apache Kafka's controller in a process of its own. It needs Java 17 and, the first time, Maven. */
+/** Apache Kafka's controller in a process of its own. It needs Java 25 and, the first time, Maven. */
 export class Kafka implements Disposable {
   readonly #process: ChildProcess
   readonly #answers: AsyncIterator<string>

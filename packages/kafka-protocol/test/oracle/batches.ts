@@ -1,4 +1,4 @@
-// Checks the verdicts in framings.ts, and our own compressors, against Apache Kafka's Java consumer. Needs Java 17 and Maven.
+// Checks the verdicts in framings.ts, and our own compressors, against Apache Kafka's Java consumer. Needs Java 25 and Maven.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { compileJava } from '../../../controller/test/oracle/java.ts'
@@ -18,9 +18,8 @@ const framed = Object.entries(framings).flatMap(([verdict, batches]) =>
 const samples = [...written, ...framed]
 const classPath = compileJava([join(import.meta.dirname, 'BatchOracle.java')])
 const input = samples.map(({ batch }) => batch.toString('base64')).join('\n')
-const verdicts = execFileSync('java', ['-cp', classPath, 'BatchOracle'], { input, encoding: 'utf8' }).split(
-  '\n',
-)
+const args = ['--enable-native-access=ALL-UNNAMED', '-cp', classPath, 'BatchOracle']
+const verdicts = execFileSync('java', args, { input, encoding: 'utf8' }).split('\n')
 const differing = samples.filter(({ isRead }, index) => verdicts[index] !== String(isRead))
 for (const { name, isRead } of differing)
   console.log(`the Java consumer ${isRead ? 'cannot read' : 'reads'} ${name}`)

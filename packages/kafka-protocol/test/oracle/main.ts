@@ -1,4 +1,4 @@
-// Compares every message and version with Apache Kafka's client jar, byte for byte. Needs Java 17 and Maven.
+// Compares every message and version with Apache Kafka's client jar, byte for byte. Needs Java 25 and Maven.
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
