@@ -31,7 +31,7 @@ export class PerformanceTools implements AsyncDisposable {
   ): Promise<{ readonly recordsPerSecond: number; readonly p50Ms: number; readonly p99Ms: number }> {
     const summary = await this.#run(
       `ProducerPerformance --topic ${topic} --num-records ${records} --payload-file ${this.#payloads(bytes)} --throughput ${rate} ` +
-        `--producer-props bootstrap.servers=${brokers.join(',')} acks=all ${properties}`,
+        `--bootstrap-server ${brokers.join(',')} --command-property acks=all ${properties}`,
     )
     const [, sent, speed, p50, p99] =
       /^(\d+) records sent, ([\d.]+) records\/sec.* (\d+) ms 50th.* (\d+) ms 99th/.exec(summary) ?? []
@@ -42,7 +42,7 @@ export class PerformanceTools implements AsyncDisposable {
   /** @returns records a second, without the time to join the group */
   async consume({ brokers, topic, records }: Load): Promise<number> {
     const summary = await this.#run(
-      `ConsumerPerformance --bootstrap-server ${brokers.join(',')} --topic ${topic} --group ${topic} --messages ${records} --timeout 60000`,
+      `ConsumerPerformance --bootstrap-server ${brokers.join(',')} --topic ${topic} --group ${topic} --num-records ${records} --timeout 60000`,
     )
     const columns = summary.split(',').map(Number)
     if (columns[4] !== records) throw new Error(`not all ${records} records were fetched: ${summary}`)

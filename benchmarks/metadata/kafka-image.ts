@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-// What compiles programs of Kafka's is no part of any API.
-import { compileJava } from '../../packages/controller/test/oracle/java.ts'
+import { compileClasses, prepareKafkaJars } from '../../torture/kafka/java.ts'
+import { scratchDirectory } from '../kafka/scratch.ts'
 import { isInstalled } from '../report/installed.ts'
 import type { JobCosts } from '../report/job-costs.ts'
 
@@ -29,10 +29,16 @@ export function measureKafkaFold(partitions: number): Promise<JobCosts | undefin
 }
 
 async function run<Result>(name: string, size: number): Promise<Result | undefined> {
-  const peer = { peer: 'Apache Kafka', needs: 'JDK 17 or newer and Maven' }
-  if (!isInstalled('javac', peer) || !isInstalled('mvn', peer)) return undefined
+  const peer = { peer: 'Apache Kafka', needs: 'JDK 25 or newer and Maven' }
+  if (!isInstalled('javac', peer) || !prepareKafkaJars()) return undefined
+  using classes = scratchDirectory()
   const program = join(import.meta.dirname, '..', 'peers', 'kafka', `${name}.java`)
-  const options = ['-Xmx4g', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', '-cp', compileJava([program])]
+  const options = [
+    '-Xmx4g',
+    '-Dorg.slf4j.simpleLogger.defaultLogLevel=off',
+    '-cp',
+    compileClasses(classes.path, [program]),
+  ]
   const { stdout } = await promisify(execFile)('java', [...options, name, String(size)])
   return JSON.parse(stdout) as Result
 }

@@ -37,7 +37,7 @@ export class Clients {
   /** Starts an idempotent producer with acks=all. It flushes on SIGTERM. */
   producer(): ChildProcess {
     const config = { 'enable.idempotence': true, acks: 'all', retries: 2 ** 31 - 1, 'batch.size': 1_024 }
-    const args = `--throughput ${recordsPerSecond} --value-prefix ${this.#count} --producer.config`
+    const args = `--throughput ${recordsPerSecond} --value-prefix ${this.#count} --command-config`
     return this.#start('VerifiableProducer', args, config, ({ name, partition, offset, value }) => {
       if (name === 'producer_send_success') this.acknowledged.push({ partition, offset, value })
       if (name === 'producer_send_error') this.failedSends += 1
@@ -46,7 +46,7 @@ export class Clients {
 
   /** Starts a member of a group, which adds what it receives to `received`. Only the commits of the group `topic` are tracked. */
   consumer(group: string, received: Placed[]): ChildProcess {
-    const args = `--group-id ${group} --verbose --session-timeout 10000 --consumer.config`
+    const args = `--group-id ${group} --verbose --session-timeout 10000 --command-config`
     const config = { 'default.api.timeout.ms': 120_000 }
     return this.#start('VerifiableConsumer', args, config, ({ name, partition, offset, value, ...event }) => {
       if (name === 'record_data') received.push({ partition, offset, value })

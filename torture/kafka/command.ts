@@ -11,7 +11,7 @@ const flags = { seconds: integer(60, 'how long faults are injected'), seed: seed
 export const kafka = defineCampaign({
   name: 'kafka',
   help: `Kills, pauses and wipes brokers, and fills and damages their disks, under Java producers and consumers.
-Needs Java 17 and Maven. Fails if a record is lost, duplicated or reordered, a committed offset goes back, or the
+Needs Java 25 and Maven. Fails if a record is lost, duplicated or reordered, a committed offset goes back, or the
 cluster does not recover.`,
   flags,
   async run(options) {
@@ -23,7 +23,7 @@ cluster does not recover.`,
 export const kafkaTransactions = defineCampaign({
   name: 'kafka --transactions',
   help: `Kills, pauses and wipes brokers under transactional producers and a KIP-848 group.
-Needs Java 17 and Maven. Fails after an aborted read, a lost write, a torn transaction, a duplicate, a stuck last stable
+Needs Java 25 and Maven. Fails after an aborted read, a lost write, a torn transaction, a duplicate, a stuck last stable
 offset, or two owners of a partition.`,
   flags: { ...flags, apacheKafka: toggle('runs the workload against Apache Kafka') },
   async run(options) {

@@ -16,7 +16,7 @@ export function prepareKafkaJars(): boolean {
   const missing = needed.find((program) => spawnSync(program, ['-version']).error !== undefined)
   if (missing !== undefined) {
     process.stderr.write(
-      `skipping Kafka's tools: ${missing} was not found; install JDK 17 or newer and Maven\n`,
+      `skipping Kafka's tools: ${missing} was not found; install JDK 25 or newer and Maven\n`,
     )
     return false
   }
@@ -31,12 +31,20 @@ export function prepareKafkaJars(): boolean {
 
 /** Like {@link prepareKafkaJars}, for a campaign that cannot run without them. @throws UsageError */
 export function requireKafkaJars(): void {
-  if (!prepareKafkaJars()) throw new UsageError('this campaign needs JDK 17 or newer and Maven')
+  if (!prepareKafkaJars()) throw new UsageError('this campaign needs JDK 25 or newer and Maven')
 }
 
 /** The arguments of `java` that precede a class of Kafka. */
 export function javaOptions(...more: readonly string[]): string[] {
-  return ['-Xmx1g', '-Dorg.slf4j.simpleLogger.defaultLogLevel=error', ...more, '-cp', join(jars, '*')]
+  // Kafka's compressors and RocksDB load native libraries. The JVM would warn of that in the output that the checks compare.
+  return [
+    '-Xmx1g',
+    '--enable-native-access=ALL-UNNAMED',
+    '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
+    ...more,
+    '-cp',
+    join(jars, '*'),
+  ]
 }
 
 /** The arguments of `java` for a tool whose speed does not matter, such as `TopicCommand`. They save CPU time at the start. */
@@ -45,14 +53,18 @@ export function toolArguments(tool: string, args: readonly string[]): string[] {
   return [...options, tool.startsWith('kafka.') ? tool : `org.apache.kafka.tools.${tool}`, ...args]
 }
 
-/** Compiles programs that use Kafka's clients into `directory`. @returns the command that runs them, without the class */
+/** Compiles programs that use Kafka's classes into `directory`. @returns their class path */
+export function compileClasses(directory: string, sources: readonly string[]): string {
+  execFileSync('javac', ['--release', '25', '-cp', join(jars, '*'), '-d', directory, ...sources])
+  return `${join(jars, '*')}:${directory}`
+}
+
+/** Like {@link compileClasses}, for programs whose speed does not matter. @returns the command that runs them, without the class */
 export function compileJava(
   directory: string,
   sources: readonly string[],
   ...more: readonly string[]
 ): string[] {
   const options = javaOptions('-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', ...more)
-  const classPath = options.pop()!
-  execFileSync('javac', ['-proc:none', '-cp', classPath, '-d', directory, ...sources])
-  return ['java', ...options, `${classPath}:${directory}`]
+  return ['java', ...options.slice(0, -1), compileClasses(directory, sources)]
 }

@@ -16,7 +16,7 @@ const patience = { timeoutMs: 900_000 }
 export const kafkaThrottledMove = defineCampaign({
   name: 'kafka --throttled-move',
   help: `Adds a second replica to a large and a small topic with kafka-reassign-partitions --throttle, and times their producers.
-Then it restarts the new follower with a backlog. Needs JDK 17, Maven and a quiet machine. Fails if the small topic's producer
+Then it restarts the new follower with a backlog. Needs JDK 25, Maven and a quiet machine. Fails if the small topic's producer
 waits over 2 s longer than that of a topic which does not move, or if a copy is more than 20% off its rate.`,
   flags: {
     megabytes: integer(250, `the size of the large topic, in ${partitions} partitions`, { least: 5 }),

@@ -7,7 +7,7 @@ import { runCompacted } from './campaign.ts'
 export const kafkaCompacted = defineCampaign({
   name: 'kafka --compacted',
   help: `Reads compacted topics with kafka-go, sarama, kafkajs, librdkafka and the Java client.
-Needs Go, kcat, Java 17 and Maven. Fails if a client fails, fetches in a busy loop, or does not get exactly the last
+Needs Go 1.27, kcat, Java 25 and Maven. Fails if a client fails, fetches in a busy loop, or does not get exactly the last
 record of every key.`,
   flags: { rounds: integer(3, 'rounds of writes and compaction'), seed: seedFlag },
   async run(options) {

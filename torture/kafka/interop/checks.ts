@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { eventually, outputOf } from '@quorate/testkit'
 import type { ProcessCluster } from '../cluster.ts'
 import { toolArguments } from '../java.ts'
+import { preparePython } from './python.ts'
 
 /** A running cluster of four brokers, of which 1 to 3 are controllers. */
 export interface Target {
@@ -12,9 +13,6 @@ export interface Target {
   /** Holds the nodes' files, and the input files of the tools. */
   readonly directory: string
 }
-
-/** The interpreter that has kafka-python. */
-export const python = process.env['PYTHON'] ?? '/usr/bin/python3'
 
 const numbers = (from: number, to: number): number[] =>
   Array.from({ length: to - from }, (_, at) => from + at)
@@ -40,16 +38,17 @@ export async function jsonFile({ directory }: Target, name: string, value: objec
 /** The checks by name. They are independent of each other, and throw if one fails. */
 export const checks: Readonly<Record<string, (target: Target) => Promise<void>>> = {
   async python({ bootstrap }) {
-    const output = await outputOf([python, join(import.meta.dirname, 'python-client.py'), bootstrap])
+    const output = await outputOf([preparePython(), join(import.meta.dirname, 'python-client.py'), bootstrap])
     assert.equal(output, `${numbers(0, 100).join(' ')}\n${numbers(100, 110).join(' ')}\n`)
   },
 
+  // The console consumer prints a notice before its records, so their patterns match from any line.
   async groups(target) {
     const groups = toolOf(target, 'consumer.group.ConsumerGroupCommand')
     const consume = (expected: readonly number[]) =>
       toolOf(target, 'consumer.ConsoleConsumer')(
         `--topic java --group java --from-beginning --max-messages ${expected.length}`,
-        new RegExp(`^${expected.join('\n')}\nProcessed`),
+        new RegExp(`^${expected.join('\n')}\nProcessed`, 'm'),
       )
     await toolOf(target, 'ConsoleProducer')(
       '--topic java --compression-codec zstd',
@@ -88,7 +87,7 @@ export const checks: Readonly<Record<string, (target: Target) => Promise<void>>>
   },
 
   async configs(target) {
-    const configs = toolOf(target, 'kafka.admin.ConfigCommand')
+    const configs = toolOf(target, 'ConfigCommand')
     await toolOf(target, 'TopicCommand')('--create --topic configured')
     for (const [entity, change, shown] of [
       ['--topic configured', 'cleanup.policy=[compact,delete]', /cleanup.policy=compact,delete/],
@@ -134,7 +133,7 @@ export const checks: Readonly<Record<string, (target: Target) => Promise<void>>>
     await topics('--describe --topic moved', /Leader: 4\s+Replicas: 4,3/)
     await toolOf(target, 'consumer.ConsoleConsumer')(
       '--topic moved --from-beginning --max-messages 2',
-      /^a\nb\n/,
+      /^a\nb\n/m,
     )
     await toolOf(target, 'LogDirsCommand')(
       '--describe --topic-list moved --broker-list 4',

@@ -42,7 +42,7 @@ export const coordinatorChecks: Readonly<Record<string, (target: Target) => Prom
     await transactions(`describe-producers ${partition}`, RegExp(`^${producerId}\\s.*None\\s*$`, 'm'))
     await toolOf(target, 'consumer.ConsoleConsumer')(
       `--topic ${topic} --from-beginning --isolation-level read_committed --max-messages 2`,
-      /^before\nafter\n/,
+      /^before\nafter\n/m,
     )
     await transactions('forceTerminateTransaction --transactionalId teller')
     await assert.rejects(transaction.commit())
@@ -62,7 +62,7 @@ export const coordinatorChecks: Readonly<Record<string, (target: Target) => Prom
       const args = `--bootstrap-server ${target.bootstrap} --topic ${topic} --group modern --from-beginning`
       await using _ = startJava(target, 'modern', [
         'org.apache.kafka.tools.consumer.ConsoleConsumer',
-        ...`${args} --consumer-property group.protocol=consumer`.split(' '),
+        ...`${args} --command-property group.protocol=consumer`.split(' '),
       ])
       const lag = /^modern +clicks +0 +2 +2 +0 +\S+ +\/127.0.0.1 +console-consumer/m
       await eventually('the member commits', () => groups('--describe --group modern', lag), patience)

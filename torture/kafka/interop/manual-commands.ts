@@ -12,7 +12,7 @@ const guides = join(import.meta.dirname, '../../../docs/kafka')
 
 /** The class of each tool that the guides show with arguments. */
 const classes: Readonly<Record<string, string>> = {
-  'kafka-dump-log': 'kafka.tools.DumpLogSegments',
+  'kafka-dump-log': 'DumpLogSegments',
   'kafka-transactions': 'TransactionsCommand',
 }
 

@@ -5,8 +5,9 @@ import { createInterface } from 'node:readline'
 import { eventually, launch, outputOf, terminate } from '@quorate/testkit'
 import { withAdmin } from '../cluster.ts'
 import { compileJava } from '../java.ts'
-import { python, type Target } from './checks.ts'
+import type { Target } from './checks.ts'
 import { patience } from './programs.ts'
+import { preparePython } from './python.ts'
 
 const topic = 'rolling'
 const partitions = 12
@@ -61,13 +62,7 @@ export async function rollingRestart(target: Target): Promise<void> {
 async function otherReaders(directory: string): Promise<Record<string, readonly string[]>> {
   const franzGo = join(directory, 'franz-go')
   await outputOf(['go', 'build', '-o', franzGo, '.'], '', { cwd: join(sources, 'go') })
-  const configs = await outputOf([python, '-c', 'import kafka; print(*kafka.KafkaConsumer.DEFAULT_CONFIG)'])
-  if (configs.includes('isolation_level'))
-    return { 'franz-go': [franzGo], python: [python, join(sources, 'reader.py')] }
-  process.stderr.write(
-    'rolling-restart: skipping kafka-python, which is too old for read_committed; set PYTHON\n',
-  )
-  return { 'franz-go': [franzGo] }
+  return { 'franz-go': [franzGo], python: [preparePython(), join(sources, 'reader.py')] }
 }
 
 function start({ bootstrap, directory }: Target, name: string, command: readonly string[]) {

@@ -82,7 +82,7 @@ async function changeOfPlan(target: Target): Promise<void> {
     `--execute ${await planOf(target, [1], [1, 4])} --throttle ${slowRate}`,
     /Successfully started/,
   )
-  await toolOf(target, 'kafka.admin.ConfigCommand')(
+  await toolOf(target, 'ConfigCommand')(
     '--describe --broker 1',
     new RegExp(`leader.replication.throttled.rate=${slowRate} sensitive=false`),
   )

@@ -19,9 +19,8 @@ const checks: typeof tools = {
 
 export const interopChecks = defineCampaign({
   name: 'interop',
-  help: `Runs python3-kafka, the Java client, franz-go, Apache Kafka's tools, Streams, Connect and MirrorMaker 2 against four nodes.
-Needs JDK 17, Maven, Go, and python3-kafka for /usr/bin/python3 or for the interpreter in PYTHON. With --suites, it runs the
-clients' own tests instead.`,
+  help: `Runs kafka-python, the Java client, franz-go, Apache Kafka's tools, Streams, Connect and MirrorMaker 2 against four nodes.
+Needs JDK 25, Maven, Go 1.27 and Python 3.15. With --suites, it runs the clients' own tests instead.`,
   flags: {},
   operands: [...Object.keys(checks), 'routine'],
   async run({ operands, directory, report, addRow }) {

@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { oracleJars } from '../../../packages/controller/test/oracle/java.ts'
 import { type Context, defineCampaign } from '../../runner/campaign.ts'
 import { choice, text } from '../../runner/flags.ts'
-import { apacheKafkaForTests, quorate } from '../cluster.ts'
+import { apacheKafkaForTests, quorate, type Server } from '../cluster.ts'
 import { requireKafkaJars } from '../java.ts'
 import { franzGo } from './franz-go.ts'
 import { librdkafka } from './librdkafka.ts'
@@ -23,7 +24,7 @@ export const interopSuites = defineCampaign({
   name: 'interop --suites',
   help: `Runs the test suites of librdkafka, node-rdkafka and franz-go against Apache Kafka and Quorate.
 The suites are built once, in ~/.cache/quorate. Kafka's results are kept there too, and --system quorate compares with
-them. Needs Linux, JDK 17, Maven, Go, npm, a C++ compiler, and RapidJSON's headers for librdkafka's test 0098. Fails if
+them. Needs Linux, JDK 25, Maven, Go 1.27, npm, a C++ compiler, and RapidJSON's headers for librdkafka's test 0098. Fails if
 only Kafka passes a test.`,
   flags: {
     system: choice(['both', 'kafka', 'quorate'], 'the brokers to test'),
@@ -62,7 +63,7 @@ async function runOn(
   { only = '', directory, report, addRow }: Context & { readonly only: string | undefined },
 ): Promise<Results> {
   const startMs = Date.now()
-  const server = system === 'kafka' ? apacheKafkaForTests : quorate()
+  const server = system === 'kafka' ? implementedKafka() : quorate()
   const results = await runSuite(suites[name]!, server, join(directory, name, system), RegExp(only))
   const tests = Object.entries(results).flatMap(([job, outcomes]) =>
     Object.entries(outcomes).map(([test, outcome]) => ({ name: `${job}: ${test}`, outcome })),
@@ -73,6 +74,18 @@ async function runOn(
   for (const test of [...(groups.failed ?? []), ...(groups.flaky ?? [])])
     report(`${test.outcome} on ${system}: ${test.name}`)
   return results
+}
+
+/**
+ * The release of Kafka whose APIs Quorate implements, instead of the latest. The suites select their tests by the broker's APIs, so
+ * a later release would pass tests of features that Quorate does not claim.
+ */
+function implementedKafka(): Server {
+  const withJars = (command: readonly string[]) => command.with(command.indexOf('-cp') + 1, oracleJars())
+  return {
+    format: (file) => withJars(apacheKafkaForTests.format(file)),
+    start: (file) => withJars(apacheKafkaForTests.start(file)),
+  }
 }
 
 function isPass(outcome: string | undefined): boolean {

@@ -47,6 +47,7 @@ export function librdkafka(protocol: 'classic' | 'consumer', scenario: 'default'
       const jobOf = (number: string): Job => ({
         name: number,
         command: [
+          // The version of both brokers under test, which selects the tests.
           ...`./test-runner -p1 -L -V 4.1.1 -s ${scenario}`.split(' '),
           ...(complete.includes(number) ? [] : ['-Q']),
         ],

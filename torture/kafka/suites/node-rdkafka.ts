@@ -4,14 +4,23 @@ import { withAdmin } from '../cluster.ts'
 import { buildOnce, buildStep, cache, type Suite, systemPath } from './suite.ts'
 
 const version = '3.6.1'
-const root = join(cache, `node-rdkafka-${version}`)
+const mochaVersion = '12.0.3'
+const root = join(cache, `node-rdkafka-${version}-mocha-${mochaVersion}`)
 export const packageDirectory = join(root, 'node_modules', 'node-rdkafka')
 
 /** Also builds the librdkafka that the package contains. */
 export function installNodeRdkafka(): void {
   buildOnce(root, () => {
     writeFileSync(join(root, 'package.json'), '{}')
-    buildStep(root, 'npm', 'install', '--no-audit', '--no-fund', `node-rdkafka@${version}`, 'mocha@10.8.2')
+    buildStep(
+      root,
+      'npm',
+      'install',
+      '--no-audit',
+      '--no-fund',
+      `node-rdkafka@${version}`,
+      `mocha@${mochaVersion}`,
+    )
     // The client's `disconnect` hangs, with Kafka too, if a fetch returns within its last poll of 1,000 ms.
     const spec = join(packageDirectory, 'e2e', 'both.spec.js')
     writeFileSync(spec, readFileSync(spec, 'utf8').replaceAll(/(?<='fetch.wait.max.ms': )1000/g, '1500'))

@@ -1,10 +1,4 @@
-import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
+import module java.base;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -88,6 +82,6 @@ public class Copier implements ConsumerRebalanceListener {
     }
 
     static void print(String kind, long nanos, Collection<?> items) {
-        System.out.println(kind + " " + nanos / 1_000 + items.stream().map(item -> " " + item).collect(Collectors.joining()));
+        IO.println(kind + " " + nanos / 1_000 + items.stream().map(item -> " " + item).collect(Collectors.joining()));
     }
 }

@@ -1,13 +1,4 @@
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
+import module java.base;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -25,15 +16,14 @@ public class Remote {
     public static void main(String[] args) throws Exception {
         brokers = args[0];
         var threads = Executors.newCachedThreadPool();
-        var input = new BufferedReader(new InputStreamReader(System.in));
-        for (String line; (line = input.readLine()) != null; ) {
+        for (String line; (line = IO.readln()) != null; ) {
             String[] words = line.split(" ");
             threads.execute(() -> {
                 try {
                     var result = run(words[1], Arrays.copyOfRange(words, 2, words.length));
-                    System.out.println(words[0] + " ok " + String.join(" ", result));
+                    IO.println(words[0] + " ok " + String.join(" ", result));
                 } catch (Exception error) {
-                    System.out.println(words[0] + " error " + error.toString().replace('\n', ' '));
+                    IO.println(words[0] + " error " + error.toString().replace('\n', ' '));
                 }
             });
         }
