@@ -30,6 +30,7 @@ public class Remote {
         System.exit(0);
     }
 
+    @SuppressWarnings("removal") // Only this constructor of ConsumerGroupMetadata commits offsets without a member.
     static List<String> run(String operation, String[] args) throws Exception {
         var producer = producers.get(args[0]);
         switch (operation) {
