@@ -4,7 +4,7 @@ go 1.27
 
 require (
 	github.com/hashicorp/go-hclog v1.6.3
-	// The latest approved release: v1.8.0 is published, but is not approved for use here.
+	// The recorded figures are of this release. v1.8.0 is not yet approved as a dependency.
 	github.com/hashicorp/raft v1.7.3
 	github.com/hashicorp/raft-wal v0.4.0
 )
