@@ -85,8 +85,10 @@ async function letsClockJump(work: (paths: Parameters<(typeof onPaths)[string]>[
 }
 
 /** Reads and closes whatever an operation returns. */
-async function finish(result: any) {
-  if (result?.[Symbol.asyncIterator]) await Array.fromAsync(result)
+async function finish(
+  result: Partial<AsyncIterable<unknown> & AsyncDisposable & { handle: FileHandle }> | undefined,
+) {
+  if (result?.[Symbol.asyncIterator]) await Array.fromAsync(result as AsyncIterable<unknown>)
   else await (result?.handle ?? result)?.[Symbol.asyncDispose]?.()
 }
 
