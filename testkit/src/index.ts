@@ -1,7 +1,16 @@
 export { type GuideProject, guideProject } from './guide-project.ts'
 export { type LaggingTransport, laggingTransport } from './lagging-transport.ts'
 export { Network, type Place } from './network.ts'
-export { ask, childNodeOptions, launch, nextMessage, outputOf, startChild, terminate } from './process.ts'
+export {
+  ask,
+  childNodeOptions,
+  launch,
+  nextMessage,
+  nodeFor,
+  outputOf,
+  startChild,
+  terminate,
+} from './process.ts'
 export { Program, type ProgramOptions } from './program.ts'
 export { type FaultProxy, startProxy } from './proxy.ts'
 export { type AnyOperations, readTask, reportFailure, serve } from './serve.ts'

@@ -1,5 +1,7 @@
 import { type ChildProcess, type Serializable, spawn, type SpawnOptions } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 
 const preload = process.env['QUORATE_TEST_PRELOAD']
 
@@ -56,6 +58,15 @@ export async function outputOf(
   throw new Error(`${command.join(' ')} ended with ${signal ?? code}:\n${output}`)
 }
 
+/** The Node.js for the program `file`. A checkout of an earlier release can have its own, and have faults on any other. */
+export function nodeFor(file: string): string {
+  const folder = dirname(file)
+  if (folder === file) return process.execPath
+  if (!existsSync(join(folder, 'pnpm-workspace.yaml'))) return nodeFor(folder)
+  const own = join(folder, 'node_modules', '.bin', 'node')
+  return existsSync(own) ? own : process.execPath
+}
+
 /** Launches a Node.js program with an IPC channel and the {@link childNodeOptions}. */
 export function startChild(
   file: string,
@@ -67,7 +78,7 @@ export function startChild(
     stdio = ['ignore', 'inherit', 'inherit', 'ipc'],
   }: Pick<SpawnOptions, 'env' | 'serialization' | 'stdio'> = {},
 ): ChildProcess {
-  return launch([process.execPath, ...execArgv, file, ...args], {
+  return launch([nodeFor(file), ...execArgv, file, ...args], {
     stdio,
     serialization,
     env: { ...process.env, NODE_OPTIONS: childNodeOptions, ...env },

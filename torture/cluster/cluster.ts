@@ -7,7 +7,7 @@ import { freePort } from '@quorate/base/testing'
 import { type Controller, controller } from '@quorate/controller'
 import { type Config, formatDirectory } from '@quorate/server'
 import { connectStore, type StoreClient } from '@quorate/store'
-import { Network, type Place } from '@quorate/testkit'
+import { Network, nodeFor, type Place } from '@quorate/testkit'
 import { tcp } from '@quorate/transport-tcp'
 import { Node } from './node.ts'
 
@@ -156,7 +156,7 @@ async function makeNode(
   if (bin === currentBin)
     await formatDirectory({ directory: join(home, 'data'), clusterId: 'torture', nodeId: id })
   else
-    await promisify(execFile)(process.execPath, [
+    await promisify(execFile)(nodeFor(bin), [
       bin,
       'format',
       '--config',
