@@ -68,6 +68,7 @@ t.test('no command repeats a misplaced setting or login', async (t) => {
     [`configs set broker 1 --add-config ssl.key.password=a,${secret}`, 'setting 2 of 2 is not'],
     [`configs set ssl.key.password=${secret}`, 'unknown resource type'],
     [`configs unset broker 1 ssl.key.password=${secret}`, 'a config to remove has a value'],
+    [`configs describe broker ssl.key.password=${secret}`, 'the name of a broker has a value'],
     [`quotas set --user al SCRAM-SHA-256=[password=${secret}]`, 'SCRAM-SHA-256 must be a number'],
     [`features upgrade password=${secret}`, 'the level of password must be a number'],
     [`users list --bootstrap al:${secret},a@127.0.0.1:1`, 'entry 1 of 2 in --bootstrap is not an address'],

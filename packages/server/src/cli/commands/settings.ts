@@ -51,6 +51,9 @@ function addConfigCommands(configs: Command, terminal: Terminal): void {
         (client, words: readonly string[], options: EntityOptions & { readonly all?: true }) => {
           const { kind, rest } = kindOf(words, options)
           const names = options.entityName === undefined ? rest : [options.entityName]
+          // The error would print the value, as part of a name.
+          if (kind !== 'group' && names.some((name) => name.includes('=')))
+            throw new ServerError('USAGE', `the name of a ${kind} has a value`, 'Pass only names')
           return describeConfigs(client, kind, names, { all: options.all ?? false })
         },
         { view: configsTable, warnings: invalidValueWarnings },
