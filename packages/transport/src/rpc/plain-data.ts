@@ -60,7 +60,8 @@ function visit(value: unknown, depth: number): unknown {
   if (isPlainObject(value)) return visitObject(value, depth)
   // msgpackr would write the bytes of another realm as an object with a field for each.
   if (isInstance(value, Uint8Array)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
-  return notPlain(kindOf(value))
+  const kind = kindOf(value)
+  return notPlain(kind === 'an object' ? 'an object that inherits from another' : kind)
 }
 
 function visitPrimitive(value: unknown): unknown {

@@ -35,6 +35,7 @@ cycle['self'] = cycle
 /** Each value, and what the message says after its path. */
 const refused: readonly (readonly [unknown, string])[] = [
   [new Order(), ': Order cannot'],
+  [Object.create({ id: 1 }), ': an object that inherits from another cannot'],
   [new Orders(), ': a subclass of Array cannot'],
   [Temporal.Instant.fromEpochMilliseconds(0), ': Instant cannot'],
   [new Date(0), ': Date cannot'],
