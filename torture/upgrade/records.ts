@@ -76,6 +76,10 @@ async function consume(kafka: Kafka, groupId: string, received: Placed[]): Promi
     heartbeatInterval: 1_000,
     maxWaitTimeInMs: 200,
   })
+  // Otherwise the campaign reports only that this consumer has not reached the end.
+  consumer.on(consumer.events.CRASH, ({ payload: { error, restart } }) => {
+    if (!restart) console.error(`the consumer of '${groupId}' has stopped:`, error)
+  })
   await consumer.subscribe({ topic, fromBeginning: true })
   await consumer.run({
     async eachMessage({ partition, message }) {
