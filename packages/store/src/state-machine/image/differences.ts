@@ -2,7 +2,7 @@ import type { Key } from '../../schema/definition/parts.ts'
 import type { RowChange } from '../../schema/definition/rows.ts'
 import { compareKeys } from './key-order.ts'
 import type { OrderedMap } from './ordered-map.ts'
-import { first, keyAt, type Node, widthOf } from './tree-node.ts'
+import { first, keyAt, type Node, noOwner, widthOf } from './tree-node.ts'
 
 /**
  * The differences between two versions of a map, in key order. Shared nodes are skipped, so the cost is proportional to the
@@ -48,7 +48,7 @@ class Walk {
 
   constructor(map: OrderedMap<unknown>) {
     // As if the root were the only child of a branch.
-    this.#path = [{ node: [undefined, 0, 0, undefined, 0, map.root], at: first }]
+    this.#path = [{ node: [noOwner, 0, 0, undefined, 0, map.root], at: first }]
     this.#heightOfRoot = map.height + 1
   }
 

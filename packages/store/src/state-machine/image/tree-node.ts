@@ -34,11 +34,13 @@ export const first = 4
 export const branchWidth = 3
 const maxEntries = 32
 const minEntries = 8
+/** With `undefined` beside numbers, V8 marks a literal as an array with holes. That spreads to all nodes, and slows `toSpliced` 25 times. */
+export const noOwner = null
 /** Sorts before every other key. */
 export const lowestKey: Key = []
 
 export function emptyLeaf(keyOf?: KeyOf<never>): Node {
-  return [undefined, 0, 0, keyOf]
+  return [noOwner, 0, 0, keyOf]
 }
 
 /** A leaf of sorted values, for the keys from `low` to before `high`. */
@@ -49,7 +51,7 @@ export function newLeaf<V>(
   high: Key | undefined,
 ): Node {
   const prefix = prefixBetween(low, high)
-  const leaf: Node = [undefined, values.length, prefix, keyOf]
+  const leaf: Node = [noOwner, values.length, prefix, keyOf]
   for (const value of values) leaf.push(hintOfValue(value, partOf, prefix), value)
   // A copy has no spare capacity.
   return leaf.slice()
@@ -57,7 +59,7 @@ export function newLeaf<V>(
 
 /** A branch of sorted children with their lower bounds, for the keys before `high`. */
 export function newBranch(children: readonly Node[], bounds: readonly Key[], high: Key | undefined): Node {
-  const branch: Node = [undefined, children.reduce((sum, child) => sum + sizeOf(child), 0), 0, undefined]
+  const branch: Node = [noOwner, children.reduce((sum, child) => sum + sizeOf(child), 0), 0, undefined]
   for (const [i, child] of children.entries()) branch.push(0, child, bounds[i])
   setPrefix(branch, prefixBetween(bounds[0]!, high))
   return branch.slice()
