@@ -1,6 +1,6 @@
-/** The data of each recorded release is one archive in its folder. */
+/** The data of each recorded release is in the archives of its folder. */
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, globSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
@@ -22,7 +22,8 @@ export function recordedPath(release: string, name: string): string {
   if (!extracted.has(release)) {
     const cwd = mkdtempSync(join(tmpdir(), `quorate-${release}-`))
     extracted.set(release, cwd)
-    execFileSync('tar', ['--no-same-owner', '-xmzf', archiveOf(release)], { cwd })
+    for (const archive of globSync('*.tar.gz', { cwd: join(folder, release) }))
+      execFileSync('tar', ['--no-same-owner', '-xmzf', join(folder, release, archive)], { cwd })
   }
   return join(extracted.get(release)!, name)
 }

@@ -1,0 +1,137 @@
+// Virtual time.
+/** The data that only the calls of release 0.1 wrote, opened with the programs of the manual. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { silentLogger as logger } from '@quorate/base'
+import { controller } from '@quorate/controller'
+import { openLog } from '@quorate/log'
+import { openDirectory } from '@quorate/server'
+import { openStore, readDefinedStore, table } from '@quorate/store'
+import { memoryNetwork } from '@quorate/transport-memory'
+import t from 'tap'
+import { z } from 'zod'
+import { recordedPath } from '../data/recordings.ts'
+import { startCluster } from './cluster.ts'
+
+const page = readFileSync(join(import.meta.dirname, '../../../docs/reference/old-data.md'), 'utf8')
+const programs = t.testdir()
+
+const resolved = (specifier) => import.meta.resolve(specifier.replace(/^quorate/, '@quorate'))
+
+function programOf(name) {
+  const [, text] = page.match(new RegExp(`\`${name}\`:\n\n\`\`\`typescript\n(.*?)^\`\`\`$`, 'ms'))
+  writeFileSync(join(programs, name), text.replaceAll(/(?<=from ')[^']+/g, resolved))
+  return import(join(programs, name))
+}
+const { copyCounters, definition } = await programOf('copy-counters.mts')
+const { adoptLog } = await programOf('adopt-log.mts')
+
+function copyOf(release, name, directory) {
+  cpSync(recordedPath(release, name), join(directory, name), { recursive: true })
+  return join(directory, name)
+}
+
+async function recordsOf(path) {
+  await using log = await openLog({ path, readOnly: true })
+  return await Array.fromAsync(readDefinedStore(log))
+}
+
+for (const [release, name, sums] of [
+  ['ef621f8', 'defined-store', { apples: 7, pears: 5 }],
+  ['ef621f8', 'two-stores', { apples: 7, pears: 5 }],
+  ['999d093f', 'defined-store', { apples: 7, 'りんご 🍎': 5 }],
+])
+  t.test(`${name} of ${release} is copied, also twice, into a store that accepts writes`, async (t) => {
+    const directory = t.testdir()
+    const from = copyOf(release, name, directory)
+    const path = join(directory, 'new')
+    await copyCounters(from, path)
+    await copyCounters(from, path)
+    await using store = await openStore(definition, { path })
+    await store.execute.setCounter({ name: 'plums', amount: 1 })
+    const rows = Array.from(store.image.counters, (row) => [row.name, row.amount])
+    t.strictSame(Object.fromEntries(rows), { ...sums, plums: 1 })
+  })
+
+t.test('each record has its type, its version, its fields as written and its position', async (t) => {
+  const records = await recordsOf(copyOf('999d093f', 'defined-store', t.testdir()))
+  const later = { name: 'apples', amount: 4, at: new Date(86_400_000), receipt: Uint8Array.of(1, 2) }
+  t.strictSame(
+    records.map(({ id, version, fields, epoch }) => [id, version, fields, epoch]),
+    [
+      [1, 0, { name: 'apples', amount: 3 }, 1],
+      [1, 0, { name: 'りんご 🍎', amount: 5 }, 1],
+      [1, 1, later, 2],
+    ],
+  )
+  t.equal(records[1].offset, records[0].offset + 1, 'one write has consecutive offsets')
+  t.ok(records[2].offset > records[1].offset + 1, 'the election between the runs has an offset too')
+  t.equal(new Date(records[0].timestampMs).getUTCFullYear(), 2027)
+})
+
+t.test('openStore refuses the log of such a store, and names the reader', async (t) => {
+  const path = copyOf('ef621f8', 'defined-store', t.testdir())
+  await t.rejects(openStore(definition, { path }), {
+    code: 'STORE_DIRECTORY_INVALID',
+    message: /readDefinedStore/,
+  })
+})
+
+t.test('the store that release 0.2 wrote beside such a log opens, and is not read as one', async (t) => {
+  const path = copyOf('ef621f8', 'two-stores', t.testdir())
+  const rows = table(1, { key: z.string(), value: z.int() }, { key: 'key' })
+  {
+    await using store = await openStore({ rows }, { path, logger })
+    t.same([...store.image.rows], [{ key: 'new', value: 1 }])
+  }
+  await t.rejects(recordsOf(join(path, 'log')), { code: 'STORE_RECORD_UNREADABLE' })
+})
+
+/** Adopts a voter's log, and opens its store as an embedder does. */
+async function openVoter(parts, root, network, nodeId, directoryId = `directory-${nodeId}`) {
+  const directory = join(root, `node-${nodeId}`)
+  await adoptLog(join(root, 'own-logs', `log-${nodeId}`), directory, {
+    clusterId: 'fixture',
+    nodeId,
+    directoryId,
+  })
+  const { metadataPath: path } = parts.use(await openDirectory(directory, { nodeId }))
+  const peers = { 1: 'host-1', 2: 'host-2', 3: 'host-3' }
+  const transport = network.transport(peers[nodeId])
+  return parts.use(
+    await openStore(controller, { path, id: nodeId, clusterId: 'fixture', peers, transport, logger }),
+  )
+}
+
+t.test("three voters' own logs of metadata become a quorum that accepts writes", async (t) => {
+  await using parts = new AsyncDisposableStack()
+  const root = t.testdir()
+  copyOf('999d093f', 'own-logs', root)
+  const network = memoryNetwork()
+  const stores = await Promise.all([1, 2, 3].map((id) => openVoter(parts, root, network, id)))
+  await stores[0].execute.createTopics({
+    topics: [{ name: 'later', numPartitions: 1, replicationFactor: 1 }],
+  })
+  for (const store of stores) {
+    await store.barrier()
+    const { topics, partitions, brokers } = store.image
+    t.same(Array.from(topics, ({ name }) => name).toSorted(), ['later', 'orders'])
+    t.equal([...partitions].length, 4)
+    t.match([...brokers], [{ brokerId: 7, endPoints: [{ host: 'localhost', port: 9092 }] }])
+  }
+})
+
+t.test('own logs under other directory ids elect no leader', async (t) => {
+  await using parts = new AsyncDisposableStack()
+  const root = t.testdir()
+  copyOf('999d093f', 'own-logs', root)
+  const network = memoryNetwork()
+  const stores = await Promise.all([1, 2, 3].map((id) => openVoter(parts, root, network, id, `other-${id}`)))
+  await t.rejects(stores[0].barrier(), { code: 'STORE_NO_LEADER' })
+})
+
+t.test('what the first form of openNode wrote into a later directory is converted', async (t) => {
+  await using cluster = await startCluster(copyOf('999d093f', 'first-open-node', t.testdir()), [1])
+  await cluster.json('topics grow orders --partitions 4')
+  t.match(await cluster.json('describe topics'), [{ name: 'orders', partitions: 4 }])
+})
