@@ -8,9 +8,6 @@ import { run } from './run.ts'
 import { weigh } from './weight.ts'
 import type { Weight } from './weight.ts'
 
-/** Entry points that need an optional peer. They are checked in the project that has every package. */
-const needingPeers = ['@quorate/raft/rpc']
-
 /**
  * Packs every package of `clone` and uses it as users do: installed, type-checked and run in projects that have nothing
  * else.
@@ -46,7 +43,6 @@ function checkAlone(one: PackedPackage, packed: readonly PackedPackage[], clone:
   const modules = Object.entries(manifest.exports)
     .filter(([, target]) => typeof target === 'object' && !programs.has(target['default'] ?? ''))
     .map(([path]) => path.replace('.', name))
-    .filter((module) => !needingPeers.includes(module))
   compileAndRun(project, { exports: importing(modules) }, clone.root)
   for (const program of Object.keys(manifest.bin ?? {})) {
     run(join(project, 'node_modules', '.bin', program), ['--version'], project)
@@ -67,8 +63,7 @@ function checkExamples(packed: readonly PackedPackage[], clone: FreshClone): voi
     const readme = readFileSync(join(project, 'node_modules', name, 'README.md'), 'utf8')
     return examplesOf(readme).map((program, i) => [`${name.replace('@quorate/', '')}-${i + 1}`, program])
   })
-  const examples = Object.fromEntries(programs) as Record<string, string>
-  compileAndRun(project, { ...examples, exports: importing(needingPeers) }, clone.root)
+  compileAndRun(project, Object.fromEntries(programs) as Record<string, string>, clone.root)
 }
 
 /** A program that imports and uses each of `modules`. */

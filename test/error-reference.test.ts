@@ -35,7 +35,7 @@ function codesOfSource(text: string): string[] {
 }
 
 /** Conformance suites throw codes of handlers they make up. */
-const sources = globSync('packages/*/{src,compat}/**/*.ts', {
+const sources = globSync('packages/*/src/**/*.ts', {
   cwd: root,
   exclude: (name) => name === 'conformance' || name === 'node_modules',
 })

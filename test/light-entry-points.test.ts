@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import t from 'tap'
 
 const heavy =
-  /^node:(net|tls|dgram|https?)$|\/(packages\/(log|raft|transport)|compat\/|(classic-)?level\/|fs-native|@node-rs)/
+  /^node:(net|tls|dgram|https?)$|\/(packages\/(log|raft|transport)|(classic-)?level\/|fs-native|@node-rs)/
 const cwd = join(import.meta.dirname, '..', 'packages', 'broker')
 
 /** The modules that an import loads, and the native addons. */

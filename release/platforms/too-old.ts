@@ -13,7 +13,7 @@ export function unrefused(
   entryPoints: readonly string[],
   [node, ...options]: readonly [string, ...string[]],
 ): string[] {
-  const refusing = entryPoints.filter((one) => !one.endsWith('/node-version'))
+  const refusing = entryPoints.filter((one) => !one.endsWith('/internal-node-version'))
   const program = `for (const name of ${JSON.stringify(refusing)}) {
     const error = await import(name).then(() => 'it loads', (error) => error)
     if (error.code !== 'NODE_VERSION_UNSUPPORTED') console.log(name + ' on ' + process.version + ': ' + error)

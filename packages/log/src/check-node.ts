@@ -1,4 +1,4 @@
 /** Imported by every entry point before anything else. */
-import { assertNodeVersion } from '@quorate/base/node-version'
+import { assertNodeVersion } from '@quorate/base/internal-node-version'
 
 assertNodeVersion()

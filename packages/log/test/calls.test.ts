@@ -1,7 +1,7 @@
 import { manualClock } from '@quorate/base/testing'
 import { MemoryLevel } from 'memory-level'
 import t from 'tap'
-import { batchHeaderBytes, createLog, encodedBytes, openLog } from '../src/index.ts'
+import { createLog, openLog } from '../src/index.ts'
 import type { Batch, Log } from '../src/index.ts'
 import { openMemoryLog } from '../src/memory/index.ts'
 
@@ -126,25 +126,10 @@ for (const [kind, open] of [
       t.ok((await Promise.allSettled(appends)).every(({ status }) => status === 'rejected'))
       t.strictSame(await other, [0])
     })
-
-    t.test('the deprecated option `now`, and a clock without wallTime, are accepted', async (t) => {
-      const clock = { ...manualClock(), wallTime: undefined }
-      for (const options of [{ now: () => 42 }, { now: () => 42, clock }, { clock }]) {
-        await using log = await open(options as object)
-        await log.append([{ payload }])
-        const [{ timestampMs }] = (await log.read(0)) as [Batch]
-        t.ok('now' in options ? timestampMs === 42 : timestampMs > 1e12)
-      }
-      await t.rejects(open({ now: 5 } as object), TypeError)
-    })
   })
 
 t.test('a small read does not keep its whole chunk in memory', async (t) => {
   await using log = await onDatabase()
   await log.append(Array.from({ length: 1000 }, () => ({ payload: Buffer.alloc(200) })))
   t.equal((await log.read(500, { maxBytes: 1 }))[0]?.payload.buffer.byteLength, 200)
-})
-
-t.test('the deprecated exports are those of @quorate/base', async (t) => {
-  t.equal(encodedBytes([batch(0, 1, 'abc')]), batchHeaderBytes + 3)
 })

@@ -6,8 +6,8 @@ import { silentLogger as logger } from '@quorate/base'
 import { controller } from '@quorate/controller'
 import { openLog } from '@quorate/log'
 import { openDirectory } from '@quorate/server'
-import { openStore, readDefinedStore, table } from '@quorate/store'
-import { memoryNetwork } from '@quorate/transport-memory'
+import { command, openStore, readDefinedStore, table } from '@quorate/store'
+import { type MemoryNetwork, memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { recordedPath } from '../data/recordings.ts'
@@ -16,22 +16,26 @@ import { startCluster } from './cluster.ts'
 const page = readFileSync(join(import.meta.dirname, '../../../docs/reference/old-data.md'), 'utf8')
 const programs = t.testdir()
 
-const resolved = (specifier) => import.meta.resolve(specifier.replace(/^quorate/, '@quorate'))
+const resolved = (specifier: string) => import.meta.resolve(specifier.replace(/^quorate/, '@quorate'))
 
-function programOf(name) {
-  const [, text] = page.match(new RegExp(`\`${name}\`:\n\n\`\`\`typescript\n(.*?)^\`\`\`$`, 'ms'))
+function programOf(name: string) {
+  const [, text = ''] = page.match(new RegExp(`\`${name}\`:\n\n\`\`\`typescript\n(.*?)^\`\`\`$`, 'ms'))!
   writeFileSync(join(programs, name), text.replaceAll(/(?<=from ')[^']+/g, resolved))
   return import(join(programs, name))
 }
-const { copyCounters, definition } = await programOf('copy-counters.mts')
+const { copyCounters } = await programOf('copy-counters.mts')
 const { adoptLog } = await programOf('adopt-log.mts')
 
-function copyOf(release, name, directory) {
+const fields = { name: z.string(), amount: z.int() }
+const counters = table(1, fields, { key: 'name' })
+const definition = { counters, setCounter: command({ counters }, fields, (tx, row) => tx.counters.set(row)) }
+
+function copyOf(release: string, name: string, directory: string) {
   cpSync(recordedPath(release, name), join(directory, name), { recursive: true })
   return join(directory, name)
 }
 
-async function recordsOf(path) {
+async function recordsOf(path: string) {
   await using log = await openLog({ path, readOnly: true })
   return await Array.fromAsync(readDefinedStore(log))
 }
@@ -40,7 +44,7 @@ for (const [release, name, sums] of [
   ['ef621f8', 'defined-store', { apples: 7, pears: 5 }],
   ['ef621f8', 'two-stores', { apples: 7, pears: 5 }],
   ['999d093f', 'defined-store', { apples: 7, 'りんご 🍎': 5 }],
-])
+] as const)
   t.test(`${name} of ${release} is copied, also twice, into a store that accepts writes`, async (t) => {
     const directory = t.testdir()
     const from = copyOf(release, name, directory)
@@ -64,9 +68,9 @@ t.test('each record has its type, its version, its fields as written and its pos
       [1, 1, later, 2],
     ],
   )
-  t.equal(records[1].offset, records[0].offset + 1, 'one write has consecutive offsets')
-  t.ok(records[2].offset > records[1].offset + 1, 'the election between the runs has an offset too')
-  t.equal(new Date(records[0].timestampMs).getUTCFullYear(), 2027)
+  t.equal(records[1]!.offset, records[0]!.offset + 1, 'one write has consecutive offsets')
+  t.ok(records[2]!.offset > records[1]!.offset + 1, 'the election between the runs has an offset too')
+  t.equal(new Date(records[0]!.timestampMs).getUTCFullYear(), 2027)
 })
 
 t.test('openStore refuses the log of such a store, and names the reader', async (t) => {
@@ -88,7 +92,13 @@ t.test('the store that release 0.2 wrote beside such a log opens, and is not rea
 })
 
 /** Adopts a voter's log, and opens its store as an embedder does. */
-async function openVoter(parts, root, network, nodeId, directoryId = `directory-${nodeId}`) {
+async function openVoter(
+  parts: AsyncDisposableStack,
+  root: string,
+  network: MemoryNetwork,
+  nodeId: number,
+  directoryId = `directory-${nodeId}`,
+) {
   const directory = join(root, `node-${nodeId}`)
   await adoptLog(join(root, 'own-logs', `log-${nodeId}`), directory, {
     clusterId: 'fixture',
@@ -97,7 +107,7 @@ async function openVoter(parts, root, network, nodeId, directoryId = `directory-
   })
   const { metadataPath: path } = parts.use(await openDirectory(directory, { nodeId }))
   const peers = { 1: 'host-1', 2: 'host-2', 3: 'host-3' }
-  const transport = network.transport(peers[nodeId])
+  const transport = network.transport(`host-${nodeId}`)
   return parts.use(
     await openStore(controller, { path, id: nodeId, clusterId: 'fixture', peers, transport, logger }),
   )
@@ -109,7 +119,7 @@ t.test("three voters' own logs of metadata become a quorum that accepts writes",
   copyOf('999d093f', 'own-logs', root)
   const network = memoryNetwork()
   const stores = await Promise.all([1, 2, 3].map((id) => openVoter(parts, root, network, id)))
-  await stores[0].execute.createTopics({
+  await stores[0]!.execute.createTopics({
     topics: [{ name: 'later', numPartitions: 1, replicationFactor: 1 }],
   })
   for (const store of stores) {
@@ -127,7 +137,7 @@ t.test('own logs under other directory ids elect no leader', async (t) => {
   copyOf('999d093f', 'own-logs', root)
   const network = memoryNetwork()
   const stores = await Promise.all([1, 2, 3].map((id) => openVoter(parts, root, network, id, `other-${id}`)))
-  await t.rejects(stores[0].barrier(), { code: 'STORE_NO_LEADER' })
+  await t.rejects(stores[0]!.barrier(), { code: 'STORE_NO_LEADER' })
 })
 
 t.test('what the first form of openNode wrote into a later directory is converted', async (t) => {

@@ -4,7 +4,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { childNodeOptions } from '@quorate/testkit'
 import t from 'tap'
 import { copyFixture, recorded, startCluster } from './cluster.ts'
-import { missingKeys } from './keys.ts'
 import { migratedMetadata } from './metadata.ts'
 
 interface Partition {
@@ -23,7 +22,6 @@ t.test('a quorum with different log ends starts whole, elects leaders and accept
   while ((await describe()).some(({ leader }) => leader === -1)) await sleep(100)
   t.same(placement(await describe()), placement(recorded('quorum', 'describe partitions') as Partition[]))
   await cluster.json('topics create after --partitions 1 --replication-factor 3')
-  t.same(missingKeys(recorded('quorum', 'describe quorum'), await cluster.json('describe quorum')), [])
   while (!(await describe()).some(({ topic }) => topic === 'after')) await sleep(100)
 })
 

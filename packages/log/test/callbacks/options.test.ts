@@ -138,14 +138,6 @@ t.test('scheduleSync gets one function, once for all writes up to the next sync'
   t.strictSame(typesOf(scheduleSync), ['function'])
 })
 
-t.test('the deprecated option now gets no arguments, and stamps a batch', async (t) => {
-  const now = record(() => 1_234)
-  await using log = await openMemoryLog({ now })
-  await log.append([batch])
-  t.equal((await log.read(0))[0]!.timestampMs, 1_234)
-  t.strictSame(now.arities, [0])
-})
-
 t.test('a metrics sink gets a name and a number, and its exceptions are ignored', async (t) => {
   const metrics = { add: record(fail), record: record(fail) }
   const log = await inMemory(t, { metrics })

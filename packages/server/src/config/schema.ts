@@ -1,4 +1,4 @@
-import { kafkaSettings } from '@quorate/kafka/settings'
+import { kafkaSettings } from '@quorate/kafka/internal-settings'
 import { z } from 'zod'
 import { splitAddress } from './address.ts'
 

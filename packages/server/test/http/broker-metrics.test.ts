@@ -88,13 +88,15 @@ t.test('metrics show that writes fail, and keep the names of release 0.3', async
     'log_end_epoch',
     'number_of_voters',
   ]
-  for (const [prefixes, names] of [
-    [['raftmetrics', 'raft_metrics'], raft],
-    [
-      ['brokermetadatametrics', 'broker_metadata_metrics'],
-      ['last_applied_record_offset', 'last_applied_record_lag_ms'],
-    ],
-  ] as const)
-    for (const name of prefixes.flatMap((prefix) => names.map((one) => `kafka_server_${prefix}_${one}`)))
-      t.ok((await valueOf(name)) >= 0, name)
+  for (const name of [
+    ...raft.map((one) => `raft_metrics_${one}`),
+    'broker_metadata_metrics_last_applied_record_offset',
+    'broker_metadata_metrics_last_applied_record_lag_ms',
+  ])
+    t.ok((await valueOf(`kafka_server_${name}`)) >= 0, name)
+  t.equal(
+    await valueOf('kafka_server_raftmetrics_current_epoch'),
+    await valueOf('kafka_server_raft_metrics_current_epoch'),
+    'the alert rules and the dashboard of release 0.13 still get the epoch',
+  )
 })

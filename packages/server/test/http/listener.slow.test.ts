@@ -43,7 +43,7 @@ t.test('a node serves probes and metrics on loopback, and refuses foreign sites'
   t.equal(valueOf(body, 'kafka_controller_kafkacontroller_activecontrollercount'), 1)
   t.equal(valueOf(body, 'kafka_controller_kafkacontroller_globalpartitioncount'), 3)
   t.equal(valueOf(body, 'kafka_controller_kafkacontroller_offlinepartitionscount'), 0)
-  t.equal(valueOf(body, 'kafka_server_raftmetrics_current_leader'), 1)
+  t.equal(valueOf(body, 'kafka_server_raft_metrics_current_leader'), 1)
   t.ok(valueOf(body, 'quorate_store_command_latency_ms_count') > 0)
 
   const status = async (headers: Record<string, string>) => (await get(`${url}/metrics`, { headers })).status

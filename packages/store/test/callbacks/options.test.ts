@@ -4,10 +4,8 @@ import { buffer } from 'node:stream/consumers'
 import * as api from '@opentelemetry/api'
 import { systemClock } from '@quorate/base'
 import { openMemoryLog } from '@quorate/log/memory'
-import { manualClock, memoryQuorum } from '@quorate/raft/testing'
 import { until } from '@quorate/testkit'
 import t from 'tap'
-import { z } from 'zod'
 import {
   type Any,
   fail,
@@ -19,7 +17,6 @@ import {
   reject,
   typesOf,
 } from '../../../base/test/support/recorder.ts'
-import { defineStore, openStore } from '../../index.ts'
 import {
   backupStore,
   localOrdering,
@@ -114,27 +111,4 @@ t.test('openTelemetryTraces starts one span for each command, with a name and op
   t.teardown(openTelemetryTraces({ ...api, trace }))
   await (await open(t, definition)).execute.pay(ann)
   t.strictSame([startSpan.calls.length, typesOf(startSpan)], [1, ['string, object']])
-})
-
-t.test('the deprecated defineStore and write call their functions as they did', async (t) => {
-  const steps = {
-    empty: record(() => 0),
-    fold: record((sum, { cents }) => sum + cents),
-    snapshot: record((cents) => [{ type: 'Add', cents }]),
-  }
-  const records = { Add: { id: 1, versions: [z.object({ cents: z.int() })] } } as const
-  const clock = manualClock()
-  const store = openStore(defineStore({ records, ...steps }), {
-    raft: memoryQuorum({ voters: [1], clock }).node(1),
-  })
-  t.teardown(() => clock.settle(store.close()))
-  await clock.advance(1_000)
-  const { offset } = store
-  const decide = record(() => ({ records: [{ type: 'Add', cents: 5 }], response: 'added' }))
-  t.equal(await clock.settle(store.write(decide)), 'added')
-  await t.rejects(store.write(fail), failure)
-  await store.changes()[Symbol.asyncIterator]().next()
-  t.strictSame(decide.calls, [[0, offset]])
-  t.strictSame([steps.empty.arities, steps.fold.arities, steps.snapshot.calls], [[0], [3], [[5]]])
-  t.has(steps.fold.calls, [[0, { type: 'Add', cents: 5 }, { offset, epoch: 1 }]])
 })

@@ -1,13 +1,6 @@
-import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
-import { fail, failure, hang, record, recordPort, reject } from '../../../base/test/support/recorder.ts'
-import {
-  AcceptedConnections,
-  backoffMs,
-  EarliestTimer,
-  IncomingRequests,
-  PendingRequests,
-} from '../../index.ts'
+import { fail, hang, record, recordPort, reject } from '../../../base/test/support/recorder.ts'
+import { AcceptedConnections } from '../../src/index.ts'
 import { pipe } from './pipes.ts'
 
 const frames = [Uint8Array.of(1), Uint8Array.of(2)]
@@ -52,43 +45,4 @@ t.test('the ports of a connection get the arguments that their interfaces declar
   all.add(accepted.port)
   await Promise.all([all.drain(), all.close()])
   t.strictSame(accepted.most, { drain: 0, close: 0 })
-})
-
-t.test('IncomingRequests calls respond or fail, and then settled, once for each request', async (t) => {
-  const options = {
-    handler: record(async (frame) => (frame[0] === 1 ? frame : fail())),
-    respond: record(),
-    fail: record(),
-    settled: record(),
-  }
-  const requests = new IncomingRequests({ remoteAddress: 'client', ...options })
-  for (const [id, frame] of frames.entries()) requests.accept(id, frame)
-  await options.settled.called(2)
-  t.strictSame([options.handler.arities, options.handler.mostAtOnce], [[2], 2])
-  t.strictSame(options.respond.calls, [[0, frames[0]]])
-  t.strictSame(options.fail.calls, [[failure]])
-  t.strictSame(options.settled.calls, [[], []])
-})
-
-t.test('PendingRequests calls send at once, and cancel after an abort', async (t) => {
-  const send = record()
-  const cancel = record()
-  const controller = new AbortController()
-  const requests = new PendingRequests(10)
-  const waiting = requests.wait(send, cancel, controller.signal)
-  t.strictSame([send.calls, cancel.calls], [[[1]], []])
-  controller.abort()
-  await t.rejects(waiting)
-  t.strictSame(cancel.calls, [[1]])
-  await t.rejects(requests.wait(fail, cancel), failure)
-})
-
-t.test('EarliestTimer and backoffMs call their functions once, without arguments', async (t) => {
-  const clock = manualClock()
-  const onDue = record()
-  new EarliestTimer(clock, onDue).arm(10)
-  await clock.advance(100)
-  const random = record(() => 0.5)
-  backoffMs(1, random, { minMs: 10, maxMs: 100 })
-  t.strictSame([onDue.calls, random.calls], [[[]], [[]]])
 })

@@ -1,4 +1,4 @@
-import type { RecordWriter } from '@quorate/store/rows'
+import type { RecordWriter } from '@quorate/store/internal-rows'
 import type { DirectoryNumbers } from './directory-numbers.ts'
 import type { Partition } from '../partition.ts'
 

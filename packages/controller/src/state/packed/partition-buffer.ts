@@ -1,4 +1,4 @@
-import type { RecordReader, RecordWriter } from '@quorate/store/rows'
+import type { RecordReader, RecordWriter } from '@quorate/store/internal-rows'
 import type { DirectoryNumbers } from './directory-numbers.ts'
 import { has, type PackedReader, type PartitionSummary, summaryOf } from './packed-partition.ts'
 import type { Partition, PartitionPatch } from '../partition.ts'

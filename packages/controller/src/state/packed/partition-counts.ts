@@ -1,4 +1,4 @@
-import { type OrderedMap, orderedMap } from '@quorate/store/rows'
+import { type OrderedMap, orderedMap } from '@quorate/store/internal-rows'
 import type { PartitionSummary } from './packed-partition.ts'
 import { TopicTally } from './topic-tally.ts'
 

@@ -1,4 +1,4 @@
-import type { GroupWriter, RecordReader, RecordWriter } from '@quorate/store/rows'
+import type { GroupWriter, RecordReader, RecordWriter } from '@quorate/store/internal-rows'
 import type { DirectoryNumbers } from './directory-numbers.ts'
 import type { Pack } from './open-topic.ts'
 import { eachIn, inString, type PackedTopic, partitionCount, stringsOf } from './packed-topic.ts'

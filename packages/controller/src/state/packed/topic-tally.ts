@@ -1,4 +1,4 @@
-import { type OrderedMap, orderedMap } from '@quorate/store/rows'
+import { type OrderedMap, orderedMap } from '@quorate/store/internal-rows'
 
 /** The number of partitions in one condition, in total and by topic. */
 export interface TopicCounts {

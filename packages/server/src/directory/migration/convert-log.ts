@@ -1,7 +1,7 @@
 import { type Batch, nextOffset, type RaftLog } from '@quorate/base'
 import { type Controller, controller } from '@quorate/controller'
 import { isControlBatch } from '@quorate/raft'
-import { encodeStoreBatch } from '@quorate/store/rows'
+import { encodeStoreBatch } from '@quorate/store/internal-rows'
 import { ServerError } from '../../errors.ts'
 import { firstRecords, translatePayload } from './old-records.ts'
 

@@ -12,7 +12,7 @@ import { hasOldLog, hasStoreRun, holdsOldPayloads, oldLogPath } from './old-log.
  * Builds `metadata/` from a log in the format of release 0.1, if there is one. The caller holds the directory's guard.
  *
  * The old log is only read, and stays authoritative until the store first runs on the result. Until then every call converts
- * it again, which covers both a crash at any step and a deprecated `openNode` that appended to it meanwhile.
+ * it again, which covers a crash at any step.
  *
  * @throws DIRECTORY_DAMAGED, what `openLog` throws
  */
@@ -25,7 +25,7 @@ export async function migrateDirectory(directory: string, identity: Identity): P
     throw new ServerError('DIRECTORY_DAMAGED', message, `Move ${metadata} elsewhere to migrate the old log`)
   }
   if (!(await hasOldLog(directory))) {
-    // In a directory of today's format, the deprecated `logPath` names the store's own log.
+    // Up to release 0.13, `openNode({ openLog })` wrote such payloads into the store's own log.
     const storeLog = join(metadata, 'log')
     if (!(await holdsOldPayloads(storeLog).catch((cause: unknown) => missingLog(directory, isOld, cause))))
       return

@@ -30,7 +30,7 @@ export async function currentLogPath(directory: string): Promise<string> {
   return isOld ? oldLogPath(directory) : join(layoutOf(directory).metadata, 'log')
 }
 
-/** Whether the deprecated form of `openNode` wrote the log in `path`. */
+/** Whether the log in `path` has the payloads of release 0.1. */
 export async function holdsOldPayloads(path: string): Promise<boolean> {
   await using log = await openLog({ path, readOnly: true })
   for (let offset = log.startOffset; offset < log.endOffset;) {
