@@ -1,4 +1,3 @@
-import { manualClock } from '@quorate/base/testing'
 import { MemoryLevel } from 'memory-level'
 import t from 'tap'
 import { createLog, openLog } from '../src/index.ts'
