@@ -29,6 +29,7 @@ import { service, serviceMailOutage } from './service/command.ts'
 import { store } from './store/command.ts'
 import { tables, tablesLarge } from './tables/command.ts'
 import { upgrade } from './upgrade/command.ts'
+import { storeUpgrade } from './upgrade/store.ts'
 
 await main('pnpm torture', [
   log,
@@ -40,6 +41,7 @@ await main('pnpm torture', [
   serviceMailOutage,
   diagnosis,
   deadlines,
+  storeUpgrade,
   consumerUpgrade,
   coordination,
   fleet,

@@ -2,9 +2,10 @@
  * `pnpm check:previous --costs [--release COMMIT] [--seed N] [--settings N] [--jobs N] [--verbose] [PROGRAM...]`: runs the programs of
  * the table of costs on a release and on this checkout. The program `memory` compares what rows keep in memory.
  */
-import { cpSync, readFileSync, symlinkSync, unlinkSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { freshClone } from '../../../release/pack.ts'
 import { defaultJobs } from '../../../tools/test-runner/default-jobs.ts'
 import { type ExpectedCost, failuresOf, regressionsOf } from '../../costs/compare.ts'
 import { type Run, tableSettings } from '../../costs/costs.ts'
@@ -12,8 +13,8 @@ import { drawSettings } from '../../costs/draw-settings.ts'
 import { measure, programs } from '../../costs/measure.ts'
 import { measureMemory, memoryRegressionsOf } from '../../costs/memory/compare.ts'
 import { heading, rowOf } from '../../costs/table.ts'
-import { extract, lastRelease, linkDependencies } from './checkout.ts'
-import { head, integerOf, refuse, scratch, stop } from './command.ts'
+import { lastRelease } from './checkout.ts'
+import { head, integerOf, refuse, stop } from './command.ts'
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -46,7 +47,8 @@ const cases = selected.flatMap((program) =>
 const expectedCosts: (ExpectedCost & { release: string; program: string })[] = JSON.parse(
   readFileSync(join(import.meta.dirname, 'expected-costs.json'), 'utf8'),
 )
-const directory = installPrograms()
+using clone = freshClone(head, release)
+const directory = installPrograms(clone.root)
 console.log(
   `Comparing with ${release}: each program has the table's settings and ${drawn} drawn from seed ${seed}.`,
 )
@@ -62,22 +64,16 @@ console.log(
 )
 process.exitCode = totals.regressions > 0 || totals.compared === 0 ? 1 : 0
 
-/** Makes today's programs a project in a checkout of the release. @returns their directory */
-function installPrograms(): string {
-  const root = join(scratch, 'release')
-  try {
-    extract(head, release, root)
-  } catch (error) {
-    refuse((error as Error).message)
-  }
-  cpSync(join(head, 'test/costs'), join(root, 'costs'), { recursive: true })
-  cpSync(join(head, 'test/package.json'), join(root, 'costs/package.json'))
-  linkDependencies(root, head)
+/** Puts today's programs into the installed checkout of the release. @returns their directory */
+function installPrograms(root: string): string {
+  const target = join(root, 'test/costs')
+  rmSync(target, { recursive: true, force: true })
+  cpSync(join(head, 'test/costs'), target, { recursive: true })
   // Both sides run on today's event loop.
-  const testkit = join(root, 'costs/node_modules/@quorate/testkit')
-  unlinkSync(testkit)
+  const testkit = join(root, 'test/node_modules/@quorate/testkit')
+  rmSync(testkit)
   symlinkSync(join(head, 'testkit'), testkit)
-  return join(root, 'costs')
+  return target
 }
 
 /** Uses as few processes as keep the jobs busy, because each compiles the code again. */

@@ -1,12 +1,7 @@
 /** What both forms of `pnpm check:previous` need from their process. */
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 export const head: string = join(import.meta.dirname, '..', '..', '..')
-
-export const scratch: string = realpathSync(mkdtempSync(join(tmpdir(), 'quorate-previous-')))
-process.on('exit', () => rmSync(scratch, { recursive: true, force: true }))
 
 export const stop: AbortController = new AbortController()
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop.abort())

@@ -1,0 +1,56 @@
+/** The breaks of this release that affect a documented program of the last one. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+/** A break that users gain from, as one of the last release's programs meets it. */
+export interface OrderedBreak {
+  /** The code of the refusal. */
+  readonly code: string
+  /** The test file that runs the program. */
+  readonly test: string
+  /** The step of UPGRADING.md, as edits of the release's files. */
+  readonly step: readonly { readonly file: string; readonly from: string; readonly to: string }[]
+}
+
+/** Empty this list when you record a release. */
+export const orderedBreaks: readonly OrderedBreak[] = []
+
+/** Runs test files. */
+export type RunTests = (files: readonly string[]) => Promise<{ passed: boolean; output: string }>
+
+/**
+ * Checks that `tests` pass in `root` after every step, and that without any one step its program fails with the break's code.
+ *
+ * @returns a line for each failure
+ * @throws Error if a file lacks the text that a step replaces
+ */
+export async function checkPrograms(
+  root: string,
+  tests: readonly string[],
+  breaks: readonly OrderedBreak[],
+  runTests: RunTests,
+): Promise<string[]> {
+  const failures: string[] = []
+  for (const skipped of breaks) {
+    using _edits = takeSteps(root, breaks.filter((other) => other !== skipped))
+    const { passed, output } = await runTests([skipped.test])
+    if (passed) failures.push(`${skipped.test} passes without the step for ${skipped.code}`)
+    else if (!output.includes(skipped.code)) failures.push(`${skipped.test} fails without ${skipped.code}:\n${output}`)
+  }
+  using _edits = takeSteps(root, breaks)
+  const { passed, output } = await runTests(tests)
+  return passed ? failures : [...failures, `programs fail after every step:\n${output}`]
+}
+
+/** Disposal restores the files. */
+function takeSteps(root: string, breaks: readonly OrderedBreak[]): Disposable {
+  using undo = new DisposableStack()
+  for (const { file, from, to } of breaks.flatMap(({ step }) => step)) {
+    const path = join(root, file)
+    const text = readFileSync(path, 'utf8')
+    if (!text.includes(from)) throw new Error(`${file} lacks the text of an upgrade step: ${from}`)
+    undo.defer(() => writeFileSync(path, text))
+    writeFileSync(path, text.replaceAll(from, () => to))
+  }
+  return undo.move()
+}
