@@ -58,14 +58,17 @@ class Writers {
         this.longestCallMs = Math.max(this.longestCallMs, performance.now() - startMs)
         count += 1
       } catch (error) {
-        if (!interruptions.has(errorCode(error))) return void this.violations.push(`${name}: ${String(error)}`)
+        if (!interruptions.has(errorCode(error)))
+          return void this.violations.push(`${name}: ${String(error)}`)
         await delay(50)
       }
     }
   }
 }
 
-async function run(options: Context & { readonly from: string | undefined; readonly log: string }): Promise<Outcome> {
+async function run(
+  options: Context & { readonly from: string | undefined; readonly log: string },
+): Promise<Outcome> {
   const { from, log, directory } = options
   if (from === undefined) throw new UsageError('--from must name the commit of the last release')
   using old = checkoutOf(from)
@@ -80,7 +83,12 @@ async function run(options: Context & { readonly from: string | undefined; reado
   const all: Member[] = []
   const start = async (version: Version, id?: number): Promise<Member> => {
     const name = id === undefined ? `${version}-client` : `node-${id}`
-    const task = { ...(id && { id }), path: join(directory, name, 'data'), peers, database: server?.connection }
+    const task = {
+      ...(id && { id }),
+      path: join(directory, name, 'data'),
+      peers,
+      database: server?.connection,
+    }
     const member: Member = processes.use(new Process(files[version], join(directory, name), { task }))
     all.push(member)
     await member.start()

@@ -32,10 +32,14 @@ export async function checkPrograms(
 ): Promise<string[]> {
   const failures: string[] = []
   for (const skipped of breaks) {
-    using _edits = takeSteps(root, breaks.filter((other) => other !== skipped))
+    using _edits = takeSteps(
+      root,
+      breaks.filter((other) => other !== skipped),
+    )
     const { passed, output } = await runTests([skipped.test])
     if (passed) failures.push(`${skipped.test} passes without the step for ${skipped.code}`)
-    else if (!output.includes(skipped.code)) failures.push(`${skipped.test} fails without ${skipped.code}:\n${output}`)
+    else if (!output.includes(skipped.code))
+      failures.push(`${skipped.test} fails without ${skipped.code}:\n${output}`)
   }
   using _edits = takeSteps(root, breaks)
   const { passed, output } = await runTests(tests)
@@ -50,7 +54,10 @@ function takeSteps(root: string, breaks: readonly OrderedBreak[]): Disposable {
     const text = readFileSync(path, 'utf8')
     if (!text.includes(from)) throw new Error(`${file} lacks the text of an upgrade step: ${from}`)
     undo.defer(() => writeFileSync(path, text))
-    writeFileSync(path, text.replaceAll(from, () => to))
+    writeFileSync(
+      path,
+      text.replaceAll(from, () => to),
+    )
   }
   return undo.move()
 }

@@ -25,8 +25,12 @@ const sharedTests = [
 ]
 
 const parts = { programs, upgrades }
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { release: { type: 'string' } } })
-for (const name of positionals) if (!Object.hasOwn(parts, name)) refuse(`${name} is neither programs nor upgrades`)
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { release: { type: 'string' } },
+})
+for (const name of positionals)
+  if (!Object.hasOwn(parts, name)) refuse(`${name} is neither programs nor upgrades`)
 
 const commit = values.release ?? lastRelease(head)
 console.log(`Installing ${commit}`)
