@@ -6,7 +6,7 @@ import { checkedName, nameBytes, readName } from './names.ts'
 const at = { epoch: 0, voterId: 4, incarnation: 8, clusterIdBytes: 16, quorumIdBytes: 18 } as const
 const headerBytes = 20
 
-/** The body of a ReadIndex request, version 1. docs/formats/raft.md describes its bytes. */
+/** The body of a ReadIndex request. docs/formats/raft.md describes its bytes. */
 export const readIndexRequestCodec: BodyCodec<ReadIndexRequest> = {
   byteLength: ({ clusterId, quorumId = '' }) =>
     headerBytes + nameBytes(clusterId).length + nameBytes(quorumId).length,

@@ -12,7 +12,7 @@ export const refusals = [
   'UNKNOWN_LEADER_EPOCH',
   'INVALID_REQUEST',
   'INCONSISTENT_QUORUM_ID',
-  // Only in response to a Fetch of version 1 or later.
+  // Only in response to a Fetch.
   'DUPLICATE_PROCESS',
   'VOTER_ROLLED_BACK',
 ] as const satisfies readonly RaftRefusal[]

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import t from 'tap'
 import { rpcTransport } from '../src/index.ts'
 
-t.test('a wrapper that spreads the transport states only the flag of release 0.9', async (t) => {
+t.test('a wrapper that spreads the transport states only carriesBatchParts', async (t) => {
   await using transport = rpcTransport({ peers: new Map(), connect: () => assert.fail('nothing is sent') })
   t.ok(transport.carriesReadVoter && transport.carriesFetchStreams)
   t.same(

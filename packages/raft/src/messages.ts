@@ -90,17 +90,17 @@ export interface FetchRequest extends Envelope {
    * Absent without a lease.
    */
   readonly leaseMs?: number
-  /** Identifies the sender's process: a random positive integer, drawn at each start. Absent before Fetch version 1. */
+  /** Identifies the sender's process: a random positive integer, drawn at each start. A transport may omit it. */
   readonly incarnation?: number
-  /** The sender's state machine has applied everything before this offset. Absent before Fetch version 3. */
+  /** The sender's state machine has applied everything before this offset. A transport may omit it. */
   readonly appliedOffset?: Offset
-  /** The sender could not serve if it led: see `RaftOptions.shouldLead`. Absent before Fetch version 3. */
+  /** The sender could not serve if it led: see `RaftOptions.shouldLead`. A transport may omit it. */
   readonly isUnfit?: true
-  /** The most bytes of batches that the sender wants in the response. A single larger batch is still sent, whole or in parts. Absent before Fetch version 4. */
+  /** The most bytes of batches that the sender wants in the response. A single larger batch is still sent, whole or in parts. A transport may omit it. */
   readonly maxBytes?: number
-  /** The sender accepts a {@link BatchPart}, and has this many bytes of the payload at `fetchOffset`. Absent before Fetch version 4. */
+  /** The sender accepts a {@link BatchPart}, and has this many bytes of the payload at `fetchOffset`. It needs `carriesBatchParts`. */
   readonly batchPosition?: number
-  /** Fetches with the same number may overlap, and each response continues the one before. A process numbers its streams in ascending order. Absent before Fetch version 5. */
+  /** Fetches with the same number may overlap, and each response continues the one before. A process numbers its streams in ascending order. It needs `carriesFetchStreams`. */
   readonly stream?: number
   /** An application message: see `Attachments`. */
   readonly attachment?: Uint8Array
@@ -109,7 +109,7 @@ export interface FetchRequest extends Envelope {
 /** Requests the offset at which a linearizable read may proceed (Raft §6.4). Any node may send it. */
 export interface ReadIndexRequest extends Envelope {
   readonly type: 'read-index'
-  /** The sending process, if it is one of at most three voters. It was in `epoch` after its reads began. Absent before ReadIndex version 1. */
+  /** The sending process, if it is one of at most three voters. It was in `epoch` after its reads began. It needs `carriesReadVoter`. */
   readonly voter?: { readonly id: NodeId; readonly incarnation: number }
 }
 
@@ -173,7 +173,7 @@ export interface VoteResponse extends ResponseEnvelope {
 /** The response to {@link BeginQuorumEpochRequest}. */
 export interface BeginQuorumEpochResponse extends ResponseEnvelope {
   readonly type: 'begin-quorum-epoch'
-  /** Identifies the responding process, as in {@link FetchRequest}. Absent before BeginQuorumEpoch version 1. */
+  /** Identifies the responding process, as in {@link FetchRequest}. A transport may omit it. */
   readonly incarnation?: number
 }
 
@@ -208,7 +208,7 @@ export interface FetchResponse extends ResponseEnvelope {
   readonly divergingEpoch?: DivergingEpoch
   /** Set if the leader has compacted records that the follower needs: the follower fetches this snapshot. No batches follow. */
   readonly snapshotId?: SnapshotId
-  /** The leader's latest snapshot, if it retains log before that. Absent before Fetch version 2. */
+  /** The leader's latest snapshot, if it retains log before that. A transport may omit it. */
   readonly latestSnapshot?: SnapshotId
   readonly batches: readonly Batch[]
   /** Instead of batches, and only if the request has a `batchPosition`. */

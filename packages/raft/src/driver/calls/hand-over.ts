@@ -6,7 +6,7 @@ import type { CoreLoop } from '../core-loop.ts'
 import type { Fitness } from '../state-machine/fitness.ts'
 import type { LeadershipTransfer } from './leadership-transfer.ts'
 
-/** The longest pause between two attempts. A voter of an earlier release does not say whether it is fit, and may hand the leadership back. */
+/** The longest pause between two attempts. Over a transport that omits `appliedOffset`, an unfit voter may hand the leadership back. */
 const maxPauseMs = 300_000
 /** The same in election timeouts, if the successor says that it is fit. */
 const maxPauseForFit = 4

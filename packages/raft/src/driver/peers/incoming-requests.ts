@@ -153,7 +153,7 @@ export class IncomingRequests {
     const { clock, transport, fetchMaxWaitMs } = this.#options
     const { replicaId: peer, fetchOffset, maxWaitMs } = request
     const what = `the batch at offset ${decided.streamOffset ?? fetchOffset} has ${this.oversizedBatch?.bytes} bytes, and does not fit the transport's maxFrameBytes, ${transport.maxFrameBytes}`
-    const message = `${what}; node ${peer} cannot receive it in parts: upgrade that node, or raise the limit`
+    const message = `${what}; node ${peer} cannot receive it in parts: give that node a transport with carriesBatchParts, or raise the limit`
     this.#warnings.add({ code: 'BATCH_EXCEEDS_FRAME', peer, message })
     const waitMs = Math.max(0, pending.receivedMs + Math.min(maxWaitMs, fetchMaxWaitMs) - clock.now())
     pending.cancelTimer = clock.setTimer(waitMs, () => this.#send(requestId, decided, [], fetchOffset))

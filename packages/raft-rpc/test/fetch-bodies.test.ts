@@ -5,9 +5,8 @@ import { encodeBatches } from '@quorate/log'
 import type { BodyCodec } from '@quorate/transport'
 import t from 'tap'
 import type { FetchRequest, FetchResponse } from '@quorate/raft'
-import { fetchRequestCodec } from '../src/fetch-request-codec.ts'
-import { fetchResponseCodec } from '../src/fetch-response-codec.ts'
-import { fetchRequestCodecV1, prefixedResponseCodec } from '../src/fetch-v1-codecs.ts'
+import { fetchRequestBody } from '../src/fetch-request-body.ts'
+import { fetchResponseBody } from '../src/fetch-response-body.ts'
 import { refusals } from '../src/refusals.ts'
 
 /** Bytes before and behind the body, which are not its own. */
@@ -83,7 +82,7 @@ const responses: fc.Arbitrary<FetchResponse> = fc.record(
 t.test('a request comes back as it went', async () => {
   await fc.assert(
     fc.property(requests, (request) =>
-      isDeepStrictEqual(fetchRequestCodec.read(encode(fetchRequestCodec, request)), request),
+      isDeepStrictEqual(fetchRequestBody.read(encode(fetchRequestBody, request)), request),
     ),
     { seed: 1 },
   )
@@ -92,7 +91,7 @@ t.test('a request comes back as it went', async () => {
 t.test('a response comes back as it went, and its batches with it', async () => {
   await fc.assert(
     fc.property(responses, (response) =>
-      isDeepStrictEqual(fetchResponseCodec.read(encode(fetchResponseCodec, response)), response),
+      isDeepStrictEqual(fetchResponseBody.read(encode(fetchResponseBody, response)), response),
     ),
     { seed: 1 },
   )
@@ -123,14 +122,14 @@ t.test('no bytes are read as something else than what they are, or make a reader
     fc
       .tuple(fc.constantFrom(0, 1), fc.nat({ max: 200 }), fc.integer({ min: 0, max: 255 }))
       .map(([which, at, byte]) => {
-        const bytes = which === 0 ? encode(fetchRequestCodec, request) : encode(fetchResponseCodec, response)
+        const bytes = which === 0 ? encode(fetchRequestBody, request) : encode(fetchResponseBody, response)
         bytes[at % bytes.length] = byte
         return bytes
       }),
   )
   await fc.assert(
     fc.property(frames, (bytes) => {
-      for (const codec of [fetchRequestCodec, fetchResponseCodec] as readonly BodyCodec<unknown>[]) {
+      for (const codec of [fetchRequestBody, fetchResponseBody] as readonly BodyCodec<unknown>[]) {
         try {
           codec.read(bytes)
         } catch (error) {
@@ -144,9 +143,9 @@ t.test('no bytes are read as something else than what they are, or make a reader
 })
 
 t.test('a request whose names are truncated or longer than declared is refused', async (t) => {
-  const bytes = encode(fetchRequestCodec, request)
-  t.throws(() => fetchRequestCodec.read(bytes.subarray(0, -1)), { message: /its names end at byte/ })
-  t.throws(() => fetchRequestCodec.read(bytes.subarray(0, 20)), {
+  const bytes = encode(fetchRequestBody, request)
+  t.throws(() => fetchRequestBody.read(bytes.subarray(0, -1)), { message: /its names end at byte/ })
+  t.throws(() => fetchRequestBody.read(bytes.subarray(0, 20)), {
     message: /too few for its \d+-byte header/,
   })
 })
@@ -154,12 +153,12 @@ t.test('a request whose names are truncated or longer than declared is refused',
 t.test('a truncated attachment is refused', async (t) => {
   const attachment = new Uint8Array(3)
   const [asked, answered] = [
-    encode(fetchRequestCodec, { ...request, attachment }),
-    encode(fetchResponseCodec, { ...response, attachment, batches: [] }),
+    encode(fetchRequestBody, { ...request, attachment }),
+    encode(fetchResponseBody, { ...response, attachment, batches: [] }),
   ]
   for (const end of [-1, -4]) {
-    t.throws(() => fetchRequestCodec.read(asked.subarray(0, end)), { message: /attachment is truncated/ })
-    t.throws(() => fetchResponseCodec.read(answered.subarray(0, end)), { message: /attachment is truncated/ })
+    t.throws(() => fetchRequestBody.read(asked.subarray(0, end)), { message: /attachment is truncated/ })
+    t.throws(() => fetchResponseBody.read(answered.subarray(0, end)), { message: /attachment is truncated/ })
   }
 })
 
@@ -174,28 +173,28 @@ t.test('fields that are out of range are refused', async (t) => {
     [{ fetchOffset: 2 ** 53 }, /beyond 2\^53 - 1/],
   ]
   for (const [fields, message] of bad)
-    t.throws(() => fetchRequestCodec.read(encode(fetchRequestCodec, { ...request, ...fields })), { message })
+    t.throws(() => fetchRequestBody.read(encode(fetchRequestBody, { ...request, ...fields })), { message })
 })
 
 t.test('batches that were damaged on the way are refused', async (t) => {
-  const bytes = encode(fetchResponseCodec, response)
+  const bytes = encode(fetchResponseBody, response)
   bytes[bytes.length - 1]! ^= 1
-  t.throws(() => fetchResponseCodec.read(bytes), { code: 'LOG_CORRUPT' })
+  t.throws(() => fetchResponseBody.read(bytes), { code: 'LOG_CORRUPT' })
 })
 
 t.test('errors and endpoints that make no sense are refused', async (t) => {
-  const unknownError = encode(fetchResponseCodec, response)
+  const unknownError = encode(fetchResponseBody, response)
   unknownError[1] = refusals.length + 1
-  t.throws(() => fetchResponseCodec.read(unknownError), { message: /unknown error code 13/ })
-  const endpoints = encode(fetchResponseCodec, { ...response, leaderEndpoints: { '': '' }, batches: [] })
-  t.throws(() => fetchResponseCodec.read(endpoints), { message: /the endpoints of the leader/ })
-  const cut = encode(fetchResponseCodec, response)
+  t.throws(() => fetchResponseBody.read(unknownError), { message: /unknown error code 13/ })
+  const endpoints = encode(fetchResponseBody, { ...response, leaderEndpoints: { '': '' }, batches: [] })
+  t.throws(() => fetchResponseBody.read(endpoints), { message: /the endpoints of the leader/ })
+  const cut = encode(fetchResponseBody, response)
   cut.set([0xff, 0xff], 2)
-  t.throws(() => fetchResponseCodec.read(cut), { message: /truncated/ })
+  t.throws(() => fetchResponseBody.read(cut), { message: /truncated/ })
 })
 
 t.test('batches use the encoding of the log, after all other fields', async (t) => {
-  const bytes = encode(fetchResponseCodec, response)
+  const bytes = encode(fetchResponseBody, response)
   const batches = encodeBatches(response.batches)
   t.strictSame(Buffer.from(bytes.subarray(-batches.length)), Buffer.from(batches))
 })
@@ -209,46 +208,8 @@ t.test('a response in pieces has the same bytes, and its payloads are not copied
     highWatermark: 7,
     batches: payloads.map((payload, index) => ({ ...batch, baseOffset: 7 + 2 * index, payload })),
   }
-  const pieces = fetchResponseCodec.pieces?.(response) ?? []
-  t.ok(Buffer.concat(pieces).equals(encode(fetchResponseCodec, response)))
+  const pieces = fetchResponseBody.pieces?.(response) ?? []
+  t.ok(Buffer.concat(pieces).equals(encode(fetchResponseBody, response)))
   for (const payload of payloads) t.ok(pieces.includes(payload))
-  t.equal(fetchResponseCodec.pieces?.({ ...response, batches: [] }), undefined, 'copying a little costs less')
-})
-
-const fetchResponseCodecV1 = prefixedResponseCodec(1)
-
-t.test('version 1 carries the incarnation, and detects every flipped bit outside the batches', async (t) => {
-  const fetch: FetchRequest = {
-    ...(await fc.sample(requests, { seed: 1, numRuns: 1 }))[0]!,
-    incarnation: 2 ** 48 + 1,
-  }
-  const answer: FetchResponse = { type: 'fetch', epoch: 7, leaderId: 2, highWatermark: 12, batches: [] }
-  const sent = encode(fetchRequestCodecV1, fetch)
-  const answered = encode(fetchResponseCodecV1, answer)
-  t.same(fetchRequestCodecV1.read(sent), fetch)
-  t.same(fetchResponseCodecV1.read(answered), answer)
-  t.equal(
-    Buffer.from(answered).toString('hex', 0, 28),
-    'd79d812f0000003d010000000000000700000002000000000000000c',
-  )
-  for (const [codec, bytes] of [
-    [fetchRequestCodecV1, sent],
-    [fetchResponseCodecV1, answered],
-  ] as const) {
-    for (let bit = 0; bit < bytes.length * 8; bit += 1) {
-      assert.throws(() => codec.read(bytes.with(bit >> 3, bytes[bit >> 3]! ^ (1 << (bit & 7)))))
-    }
-  }
-})
-
-t.test('version 2 carries the latest snapshot, which version 1 leaves out', async (t) => {
-  const plain: FetchResponse = { type: 'fetch', epoch: 7, leaderId: 2, highWatermark: 12, batches: [] }
-  const answer = { ...plain, latestSnapshot: { endOffset: 9, epoch: 6 } }
-  const codec = prefixedResponseCodec(2)
-  const bytes = encode(codec, answer)
-  t.same(codec.read(bytes), answer)
-  t.same(codec.read(encode(codec, plain)), plain)
-  t.equal(Buffer.from(bytes).toString('hex', 4, 28), '000000490000000600000000000000090100000000000007')
-  t.same(encode(fetchResponseCodecV1, answer), encode(fetchResponseCodecV1, plain))
-  assert.throws(() => codec.read(bytes.with(19, 8)))
+  t.equal(fetchResponseBody.pieces?.({ ...response, batches: [] }), undefined, 'copying a little costs less')
 })

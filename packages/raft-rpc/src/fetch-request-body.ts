@@ -25,8 +25,8 @@ const flag = { isJoiner: 1, hasAttachment: 2 } as const
 const longestWaitMs = 60_000
 const longestLeaseMs = 3_600_000
 
-/** The body of a Fetch request, version 0. docs/formats/raft.md describes its bytes. */
-export const fetchRequestCodec: BodyCodec<FetchRequest> = {
+/** What follows the prefix of a Fetch request. docs/formats/raft.md describes its bytes. */
+export const fetchRequestBody: BodyCodec<FetchRequest> = {
   byteLength: ({ clusterId, replicaDirectoryId, quorumId = '', attachment }) =>
     headerBytes +
     nameBytes(clusterId).length +

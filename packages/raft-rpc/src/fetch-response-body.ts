@@ -30,8 +30,8 @@ const fewestBytesInPieces = 16 * 1024
 
 const has = { leaderId: 1, readRound: 2, divergingEpoch: 4, snapshotId: 8, attachment: 16 } as const
 
-/** The body of a Fetch response, version 0. docs/formats/raft.md describes its bytes. */
-export const fetchResponseCodec: BodyCodec<FetchResponse> = {
+/** What follows the prefix of a Fetch response. docs/formats/raft.md describes its bytes. */
+export const fetchResponseBody: BodyCodec<FetchResponse> = {
   byteLength: ({ batches, leaderEndpoints, quorumId = '', attachment }) =>
     headerBytes +
     endpointsText(leaderEndpoints).byteLength +
