@@ -1,13 +1,12 @@
 // Virtual time.
 import { readFileSync, writeFileSync } from 'node:fs'
-import { silentLogger, systemClock, systemRandom } from '@quorate/base'
+import { systemClock, systemRandom } from '@quorate/base'
 import { type Api, handle, rpcClient, serveRpc, type Transport } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { exportApi, importApi, locateApi } from '../src/protocol/client-apis.ts'
-import { Cluster, shard } from './support/cluster.ts'
+import { shard } from './support/cluster.ts'
 
-const firstVersionOf = (api: Api): Api => ({ ...api, versions: api.versions.slice(0, 1) })
 const ports = { clock: systemClock, random: systemRandom }
 const server = { id: 11, address: 'server-11:1' }
 const step = { ...shard, topicId: 'AbCdEfGhIjKlMnOpQrSt-_', stream: 's', index: 2 }
@@ -46,45 +45,4 @@ t.test('the requests and responses of version 1 keep their bytes', async (t) => 
   const text = `${frames.slice(2).join('\n')}\n`
   if (process.env['REWRITE'] === '1') writeFileSync(file, text)
   t.equal(text, readFileSync(file, 'utf8'))
-})
-
-t.test('a client of version 0 locates, exports and imports', async (t) => {
-  const cluster = await Cluster.open(t, {
-    assignments: [
-      [11, 12],
-      [11, 12],
-    ],
-  })
-  await cluster.write(1)
-  await using old = rpcClient({
-    ...ports,
-    transport: cluster.network.transport('client'),
-    address: server.address,
-  })
-  const { topicId } = cluster.partition
-  t.strictSame(await old.request(firstVersionOf(locateApi), shard), { topicId, count: 2, leader: server })
-  const first = { ...step, topicId, index: 0 }
-  const exported = (await old.request(firstVersionOf(exportApi), { ...first, maxBytes: 1_024 })) as object
-  t.equal(await old.request(firstVersionOf(importApi), { ...first, ...exported, partitionId: 1 }), null)
-  t.strictSame(cluster.contents(1), ['w0', 'w0'])
-})
-
-t.test('a client with clusterId uses a server of version 0, and warns once', async (t) => {
-  const cluster = await Cluster.open(t)
-  const located = { topicId: cluster.partition.topicId, count: 1, leader: server }
-  const handlers = [handle(firstVersionOf(locateApi), () => located)]
-  await using old = await serveRpc({
-    transport: cluster.network.transport('old'),
-    address: 'old:1',
-    handlers,
-  })
-  const codes: unknown[] = []
-  const logger = { ...silentLogger, warn: ({ code }: { code?: string }) => void codes.push(code) }
-  const client = cluster.connect({
-    servers: [old.address],
-    clusterId: cluster.controller.image.clusterId,
-    logger,
-  })
-  t.strictSame([await client.shardCount('marks'), await client.write(shard, 'a')], [1, 1])
-  t.strictSame(codes, ['SHARD_CLUSTER_UNKNOWN'])
 })

@@ -31,7 +31,7 @@ export async function* exportShard(
           { isRepeatable: true, route, signal },
         )
         route = sent.route
-        pace.excuse(sent.response.waitedMs ?? 0)
+        pace.excuse(sent.response.waitedMs)
         return sent.response
       })
       decoder.push(piece)
@@ -69,7 +69,7 @@ export async function importShard(
           { stream, index, ...piece },
           { isRepeatable: !piece.isLast, signal },
         )
-        pace.excuse(response?.waitedMs ?? 0)
+        pace.excuse(response.waitedMs)
         return piece
       })
       isLast = sent.isLast

@@ -1,9 +1,9 @@
 import { backoffMs, type Clock, errorCode, type Logger, raceSignal, type Random, sleep } from '@quorate/base'
 import { onlyOptions, within } from '@quorate/base/internal'
 import { errorMessage } from '@quorate/broker/internal'
-import { type Api, isOutcomeUnknown } from '@quorate/transport'
-import { ShardError, type ShardErrorCode } from '../errors.ts'
-import type { ShardAddress } from '../protocol/client-apis.ts'
+import { type Api, isOutcomeUnknown, type RpcError } from '@quorate/transport'
+import { releaseUnsupported, ShardError, type ShardErrorCode } from '../errors.ts'
+import { exportApi, importApi, type ShardAddress } from '../protocol/client-apis.ts'
 import type { Attempt } from '../protocol/command-apis.ts'
 import type { Connections } from '../protocol/connections.ts'
 import type { Route, Routes, ShardName } from './routes.ts'
@@ -236,6 +236,10 @@ function finalOf(cause: unknown): ShardError | undefined {
   if (code === 'SHARD_BUSY' || code === 'SHARD_UNAVAILABLE') return undefined
   if (cause instanceof ShardError) return cause
   if (isTooOld(cause)) {
+    // Release 0.13 lacks only a version of ExecuteShard.
+    const { apiKey } = (cause as RpcError).details
+    if (apiKey === exportApi.key || apiKey === importApi.key)
+      return releaseUnsupported('the leader', { cause })
     const message = `the leader is of an earlier release, and nothing was written; upgrade the servers first: ${errorMessage(cause)}`
     return new ShardError('SHARD_INPUT_INVALID', message, { cause })
   }

@@ -1,7 +1,7 @@
 import { backoffMs, type Clock, errorCode, type Logger, raceSignal, type Random, sleep } from '@quorate/base'
 import type { Broker, ControllerChannel } from '@quorate/broker'
 import { errorMessage } from '@quorate/broker/internal'
-import { Refusal, type StoreError } from '@quorate/store'
+import { Refusal } from '@quorate/store'
 import { type LoginCredentials, rpcClient, type RpcClient, type Transport } from '@quorate/transport'
 import { watchApi } from '../protocol/watch-api.ts'
 import { firstStep, step, type WatchAction, type WatchEvent } from './watch.ts'
@@ -121,7 +121,7 @@ export class WatchDriver {
       signal.throwIfAborted()
       const code = errorCode(err)
       if (isTurnedAway(err)) {
-        const remedy = 'upgrade the controllers, and allow that command wherever heartbeat is allowed'
+        const remedy = 'allow that command wherever heartbeat is allowed'
         onRefusal('controller', `the controller refuses reportUnreachable (${errorMessage(err)}); ${remedy}`)
         return { type: 'report-ended' }
       }
@@ -141,12 +141,9 @@ export class WatchDriver {
   }
 }
 
-/** Whether the controller lacks or denies the command. Other pending upgrades, such as a migration, pass by themselves. */
+/** Whether the controller denies the command. */
 function isTurnedAway(error: unknown): boolean {
   const code = errorCode(error)
-  if (code === 'STORE_UPGRADE_PENDING') return (error as StoreError).details['reason'] === 'older-definition'
   // A `commandNeeds` that throws for a command which it does not know fails the command.
-  return (
-    code === 'STORE_COMMAND_FAILED' || code === 'STORE_COMMAND_UNKNOWN' || code === 'STORE_NOT_AUTHORIZED'
-  )
+  return code === 'STORE_COMMAND_FAILED' || code === 'STORE_NOT_AUTHORIZED'
 }

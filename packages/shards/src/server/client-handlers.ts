@@ -63,12 +63,12 @@ export function clientHandlers(ports: ClientPorts): HandledApi[] {
       ),
     ),
     // An export continues through an election.
-    clientHandler(ports, exportApi, unavailable, async ({ stream, index, maxBytes, ...shard }, context) => {
-      const { waitedMs, ...piece } = await (
-        index === 0 ? ledShard(shard, ports) : transferredShard(shard, ports)
-      ).export({ stream: streamOf(stream, context.principal), index, maxBytes }, new RpcCaller(context, 0))
-      return context.version === 0 ? piece : { ...piece, waitedMs }
-    }),
+    clientHandler(ports, exportApi, unavailable, ({ stream, index, maxBytes, ...shard }, context) =>
+      (index === 0 ? ledShard(shard, ports) : transferredShard(shard, ports)).export(
+        { stream: streamOf(stream, context.principal), index, maxBytes },
+        new RpcCaller(context, 0),
+      ),
+    ),
     clientHandler(ports, endExportApi, unavailable, ({ stream, ...shard }, { principal }) => {
       localShard(shard, ports)?.replica.abandon(streamOf(stream, principal))
       return null
@@ -77,16 +77,10 @@ export function clientHandlers(ports: ClientPorts): HandledApi[] {
       ports,
       importApi,
       outcomeUnknown,
-      async ({ stream, index, bytes, isLast, ...shard }, { principal, version }) => {
+      ({ stream, index, bytes, isLast, ...shard }, { principal }) => {
         if (bytes.length > limits.inputBytes)
           throw new ShardError('SHARD_INPUT_TOO_LARGE', 'the piece is too large')
-        const waited = await ledShard(shard, ports).import({
-          stream: streamOf(stream, principal),
-          index,
-          bytes,
-          isLast,
-        })
-        return version === 0 ? null : waited
+        return ledShard(shard, ports).import({ stream: streamOf(stream, principal), index, bytes, isLast })
       },
     ),
   ]

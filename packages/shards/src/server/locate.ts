@@ -4,9 +4,15 @@ import type { Broker, ControllerChannel } from '@quorate/broker'
 import type { ControllerImage } from '@quorate/controller'
 import { addressOfEndPoint } from '@quorate/controller/internal'
 import { handle, type HandledApi, type RequestOf, type ResponseOf, type RpcContext } from '@quorate/transport'
-import { refusalOf, ShardError } from '../errors.ts'
+import { refusalOf, releaseUnsupported, ShardError } from '../errors.ts'
 import { unavailable } from '../leader/leader-ports.ts'
-import { locateApi, maxNamedServers, type Membership, type Server } from '../protocol/client-apis.ts'
+import {
+  type locateApi,
+  maxNamedServers,
+  type Membership,
+  servedLocateApi,
+  type Server,
+} from '../protocol/client-apis.ts'
 
 /** What a server needs to name leaders. */
 export interface LocatePorts {
@@ -19,16 +25,16 @@ export interface LocatePorts {
   readonly logger: Logger
 }
 
-type Located = ResponseOf<typeof locateApi>
+type Located = Omit<ResponseOf<typeof locateApi>, keyof Membership>
 
-/** Every response and refusal of version 1 names the cluster, so that a client can tell a server in trouble from a foreign one. */
+/** Every response and refusal names the cluster, so that a client can tell a server in trouble from a foreign one. */
 export function locateHandler(ports: LocatePorts): HandledApi {
-  return handle(locateApi, async (request, context) => {
-    const membership = (): Partial<Membership> => (context.version === 0 ? {} : membershipOf(ports))
+  return handle(servedLocateApi, async (request, context) => {
+    if (context.version === 0) throw refusalOf(releaseUnsupported('the client'))
     try {
-      return { ...(await locate(request, context, ports)), ...membership() }
+      return { ...(await locate(request, context, ports)), ...membershipOf(ports) }
     } catch (error) {
-      throw error instanceof ShardError ? refusalOf(error, membership()) : error
+      throw error instanceof ShardError ? refusalOf(error, membershipOf(ports)) : error
     }
   })
 }

@@ -18,7 +18,7 @@ const authentication = {
   ],
 }
 
-for (const code of ['STORE_COMMAND_UNKNOWN', undefined] as const)
+for (const code of ['STORE_NOT_AUTHORIZED', undefined] as const)
   t.test(
     `after ${code ?? 'a store without the command'}, the session applies, and each server warns once`,
     async (t) => {
