@@ -107,33 +107,29 @@ t.test('a replica fetch keeps its bytes', async (t) => {
     divergingEndOffset: 9,
     records: Buffer.from('batch'),
   }
-  for (const [version, replicatedOffset] of [-1, 15, 15].entries()) {
-    const offsets = { replicatedOffset, compactedOffset: version === 0 ? -1 : 16 }
-    const state = version === 0 ? { producers, transactions: [] } : transactional
-    const bodies = {
-      request: {
-        brokerId: 11,
-        brokerEpoch: 12,
-        sessionId: 13,
-        sequence: 14,
-        maxWaitMs: 500,
-        maxBytes: version < 2 ? -1 : 32_768,
-        positions: [
-          { ...subscription, lastFetchedEpoch: -1, ...offsets, cleanOffset: version === 0 ? -1 : 17 },
-        ],
-      },
-      response: {
-        answers: [{ ...subscription, ...answer, ...offsets, ...state, oversizedBytes: version < 2 ? 0 : 18 }],
-        pieces: version < 2 ? [] : [{ answerId: 19, totalBytes: 21, start: 16, bytes: Buffer.from('piece') }],
-        heldMs: version < 2 ? -1 : 20,
-      },
-    }
-    for (const side of ['request', 'response'] as const) {
-      const codec = replicaFetchApi.versions[version]![side] as BodyCodec<unknown>
-      const written = Buffer.alloc(codec.byteLength(bodies[side]))
-      codec.write(bodies[side], written, 0)
-      const bytes = fixture(`replica-fetch-${side}`, written, version + 1)
-      t.same([written, codec.read(bytes)], [bytes, bodies[side]], `${side} of version ${version}`)
-    }
+  const offsets = { replicatedOffset: 15, compactedOffset: 16 }
+  const bodies = {
+    request: {
+      brokerId: 11,
+      brokerEpoch: 12,
+      sessionId: 13,
+      sequence: 14,
+      maxWaitMs: 500,
+      maxBytes: 32_768,
+      positions: [{ ...subscription, lastFetchedEpoch: -1, ...offsets, cleanOffset: 17 }],
+    },
+    response: {
+      answers: [{ ...subscription, ...answer, ...offsets, ...transactional, oversizedBytes: 18 }],
+      pieces: [{ answerId: 19, totalBytes: 21, start: 16, bytes: Buffer.from('piece') }],
+      heldMs: 20,
+    },
+  }
+  t.equal(replicaFetchApi.minVersion, 2)
+  for (const side of ['request', 'response'] as const) {
+    const codec = replicaFetchApi.versions[0]![side] as BodyCodec<unknown>
+    const written = Buffer.alloc(codec.byteLength(bodies[side]))
+    codec.write(bodies[side], written, 0)
+    const bytes = fixture(`replica-fetch-${side}`, written, 3)
+    t.same([written, codec.read(bytes)], [bytes, bodies[side]], side)
   }
 })

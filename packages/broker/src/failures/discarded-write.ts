@@ -5,19 +5,13 @@ import { isReplica, type Partition } from '../delta-applier/local-partitions.ts'
 import { parseLogName } from '../partition/log-name.ts'
 import { inRequests } from './held-partitions.ts'
 
-/** How a command fails that the active controller does not have. With ACLs, it knows no permission that would allow it. */
-const ofEarlierController: ReadonlySet<string | undefined> = new Set([
-  'STORE_COMMAND_UNKNOWN',
-  'STORE_NOT_AUTHORIZED',
-  'STORE_UPGRADE_PENDING',
-])
-
 /**
  * Tells the controller which replicas a discarded write may have touched, so that the broker's others count as intact. Call it before
  * the first registration.
  *
  * @param logs - see `PartitionStorage.doubt`
- * @returns false if a node of an earlier release would not respect that. The whole restart must then be unclean
+ * @returns false if the channel lacks the command, an authorization denies it, or a peer's registration does not promise to respect it.
+ * The whole restart must then be unclean
  */
 export async function doubtReplicas(
   { execute, image }: Pick<ControllerChannel, 'execute' | 'image'>,
@@ -34,18 +28,20 @@ export async function doubtReplicas(
   }
   if (touched.size === 0) return true
   const peers = [...new Set([...touched.values()].flatMap(({ replicas }) => replicas))]
-  const isEarlier = (id: number): boolean => {
+  // A stopped broker keeps the registration of its last release, and one without storage has level 0.
+  const ignoresDoubt = (id: number): boolean => {
     const broker = image.brokers.get(id)
     return id !== brokerId && broker !== undefined && comparisonLevel(broker) < 2
   }
-  if (execute.doubtReplicas === undefined || brokerEpoch === undefined || peers.some(isEarlier)) return false
+  if (execute.doubtReplicas === undefined || brokerEpoch === undefined || peers.some(ignoresDoubt))
+    return false
   const names = Array.from(touched.values(), ({ topicId, partitionId }) => ({ topicId, partitionId }))
   try {
     for (const partitions of inRequests(names))
       await execute.doubtReplicas({ brokerId, brokerEpoch, partitions })
     return true
   } catch (error) {
-    if (ofEarlierController.has(errorCode(error))) return false
+    if (errorCode(error) === 'STORE_NOT_AUTHORIZED') return false
     throw error
   }
 }

@@ -1,4 +1,4 @@
-import { errorCode, type Logger, type Offset } from '@quorate/base'
+import { type Logger, type Offset } from '@quorate/base'
 import { doubtedReplicas, lacksCompleteReplica } from '@quorate/controller/internal'
 import type { ControllerChannel } from '../controller-channel.ts'
 import type { PartitionName } from '../delta-applier/local-partitions.ts'
@@ -15,18 +15,14 @@ export function* inRequests<Item>(items: readonly Item[]): Generator<Item[], voi
     yield items.slice(from, from + maxPartitionsInRequest)
 }
 
-/** Calls the controller's `holdPartitions`, at least once. A controller of release 0.3 does not have it, and nothing is held then. */
+/** Calls the controller's `holdPartitions`, at least once. A `ControllerChannel` may lack it, and nothing is held then. */
 export async function holdPartitions(
   { execute }: Controllers,
   names: readonly PartitionName[],
   restoredAt: number | null,
 ): Promise<void> {
-  try {
-    for (const partitions of inRequests(names.map(({ topicId, partitionId }) => ({ topicId, partitionId }))))
-      await execute.holdPartitions?.({ restoredAt, partitions })
-  } catch (error) {
-    if (errorCode(error) !== 'STORE_COMMAND_UNKNOWN') throw error
-  }
+  for (const partitions of inRequests(names.map(({ topicId, partitionId }) => ({ topicId, partitionId }))))
+    await execute.holdPartitions?.({ restoredAt, partitions })
 }
 
 /** What {@link HeldPartitions} works with. */

@@ -24,6 +24,8 @@ const health = z.object({
   oldestTransactionMs: count,
   totalBytes: z.number().optional(),
   freeBytes: z.number().optional(),
+  stalledReplicas: count.optional(),
+  stallReason: z.string().optional(),
 })
 
 /**
@@ -40,13 +42,7 @@ export const storageApis: {
   /** The end offset of the broker's log of each partition, for up to 10,000; 0 if it has none. */
   readonly logEndOffsets: Api<readonly PartitionId[], readonly number[]>
 } = {
-  health: api(
-    1_031,
-    'storage-health',
-    z.object({}),
-    health,
-    health.extend({ stalledReplicas: count.optional(), stallReason: z.string().optional() }),
-  ),
+  health: { ...api(1_031, 'storage-health', z.object({}), health), minVersion: 1 },
   listKeptLogs: api(
     1_032,
     'list-kept-logs',
@@ -73,14 +69,13 @@ export const storageApis: {
   ),
 }
 
-/** @param responses - one for each version */
 function api<Request, Response>(
   key: number,
   name: string,
   request: z.ZodType<Request>,
-  ...responses: readonly z.ZodType<Response>[]
+  response: z.ZodType<Response>,
 ): Api<Request, Response> {
-  return defineApi({ key, name, versions: responses.map((response) => ({ request, response })) })
+  return defineApi({ key, name, versions: [{ request, response }] })
 }
 
 /** The handlers of {@link storageApis}. */

@@ -101,7 +101,7 @@ export class ConfirmedIsrs implements ChangeReader<Controller>, DeltaPublisher, 
     const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'
     this.#logger.warn(
       { code, topicId, partitionId },
-      'the controller did not raise a partition epoch, so the application keeps waiting for a replica outside the ISR; isCaughtUp needs controllers of release 0.10 or later',
+      'the controller did not raise a partition epoch, so the application keeps waiting for a replica outside the ISR; a ControllerChannel must raise the epoch for a proposal that leaves the ISR unchanged',
     )
     return true
   }

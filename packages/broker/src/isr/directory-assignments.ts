@@ -55,8 +55,6 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
   readonly #options: DirectoryAssignmentsOptions
   /** The epoch of this process's registration, once the readers have seen it. */
   #brokerEpoch: number | undefined
-  /** A controller before release 0.12 elects a replica that has come back online only when it is assigned once more. */
-  #returned: readonly Assignment[] = []
   readonly #reports = new Serial()
   /** Replicas that the image may still show in an offline directory from which this process has moved them. */
   readonly #unseen = new Set<string>()
@@ -78,19 +76,10 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
   }
 
   async #send(): Promise<void> {
-    const { brokerId } = this.#options
     const brokerEpoch = this.#brokerEpoch
     // The registration will arrive as a later change.
     if (brokerEpoch === undefined) return
-    await this.#assign(brokerEpoch, this.#returned)
-    const assignments = await this.#assignments()
-    this.#returned = assignments.filter(
-      ({ partition, directory }) =>
-        partition.leader < 0 && isOffline(directoryOf(partition, brokerId)) && !isOffline(directory),
-    )
-    await this.#assign(brokerEpoch, assignments)
-    await this.#assign(brokerEpoch, this.#returned)
-    this.#returned = []
+    await this.#assign(brokerEpoch, await this.#assignments())
   }
 
   async #assignments(): Promise<Assignment[]> {

@@ -143,14 +143,12 @@ export class Suspensions implements OfflineReplicas, DeltaPublisher {
       return { directory: mayReturn ? 'online' : undefined, onReported: () => undefined }
     }
     const directory = found.hasLostData ? OfflineDirectory.damaged : OfflineDirectory.suspended
-    // A leader and a controller of 0.10 can add it to the ISR again.
-    const isOut = current === directory && (partition.leader === -1 || !partition.isr.includes(brokerId))
     const onReported = (): void => {
       found.isReported = true
       if (this.#all.get(key) === found) found.recorded.resolve()
       if (found.isResumed) onChange(found)
     }
-    return { directory: found.isReported && isOut ? undefined : directory, onReported }
+    return { directory: found.isReported && current === directory ? undefined : directory, onReported }
   }
 
   close(): void {

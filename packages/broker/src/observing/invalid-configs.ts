@@ -3,7 +3,7 @@ import { ConfigResource, type Controller } from '@quorate/controller'
 import { invalidConfigWarning } from '@quorate/controller/internal'
 import type { Change } from '@quorate/store'
 
-/** Warns of the stored values that a broker ignores because they are invalid: at its start, and when a controller of 0.8 accepts one. */
+/** Warns of the stored values that a broker ignores because they are invalid: at its start, and when one changes. */
 export function warnOfInvalidConfigs(
   { image, rows, reset }: Pick<Change<Controller>, 'image' | 'reset' | 'rows'>,
   brokerId: number,

@@ -41,8 +41,8 @@ export function nextStep(
 }
 
 /**
- * Whether the controller must be told of the damage, or told again. A controller of release 0.3 does not start a new leader epoch for
- * it, so the leader may have added the replica back to the ISR.
+ * Whether the controller must be told of the damage, or told again. In the metadata that release 0.3 has stored, no new leader
+ * epoch follows the report, and the replica may be back in the ISR.
  */
 export function mustReport(repair: Repair, partition: Partition, brokerId: number): boolean {
   const { isr, leader, leaderEpoch } = partition

@@ -180,7 +180,7 @@ export interface ReplicasHealth {
   readonly oldestTransactionMs: number
   /**
    * Followed replicas that have been unable to fetch, or have fetched without advancing, for 15 s, and those whose next batch exceeds
-   * the transport's frame limit. Absent only in the response of an older broker.
+   * the transport's frame limit.
    */
   readonly stalledReplicas?: number | undefined
   /** Names one stalled replica and the cause, if there is any. The text is for people, and may change. */

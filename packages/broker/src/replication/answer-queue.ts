@@ -53,14 +53,9 @@ export class AnswerQueue {
     return bytes <= this.#maxWholeBytes
   }
 
-  /** Whether an answer of this size can reach a follower that asks for `maxBytes`, whole or in pieces. */
-  canCarry(bytes: number, maxBytes: number): boolean {
-    return joinsPieces(maxBytes) || this.fitsFrame(bytes)
-  }
-
   /** Starts the response to a request for `maxBytes` with what is queued. */
   begin(maxBytes: number): OpenResponse {
-    const isPaced = joinsPieces(maxBytes) && maxBytes < responseBytes
+    const isPaced = maxBytes < responseBytes
     const limit = Math.min(isPaced ? Math.max(maxBytes, 2 * partitionBytes) : Infinity, this.#maxPayloadBytes)
     const target = Math.min(limit, responseBytes)
     const answers: NewAnswer[] = []
@@ -74,7 +69,7 @@ export class AnswerQueue {
     const place = ({ answer, bytes }: SizedAnswer): boolean => {
       const fits = used + partitionBytes + bytes <= limit
       if (!fits && (used > 0 || this.#split !== undefined)) return false
-      if (fits || !joinsPieces(maxBytes)) {
+      if (fits) {
         answers.push(answer)
         used += partitionBytes + bytes
       } else {
@@ -105,9 +100,4 @@ export class AnswerQueue {
     if (split.sent === bytes.length) this.#split = undefined
     return { answerId, totalBytes: bytes.length, start, bytes: bytes.subarray(start, split.sent) }
   }
-}
-
-/** Requests before version 2 have no size. */
-function joinsPieces(maxBytes: number): boolean {
-  return maxBytes >= 0
 }

@@ -82,7 +82,7 @@ export class BalancerCopies {
     for (;;) {
       await sleep(clock, intervalMs, signal)
       for (const replica of this.#copies.keys()) if (!replica.isBalancerCopy) this.#copies.delete(replica)
-      // A balancer of 0.11 takes no reports, so only its copies show that it runs.
+      // The copies of a balancer whose stored status is from release 0.11 continue, although it takes no reports.
       const isNeeded = this.#copies.size > 0 || takesCopyReports(store.image)
       if (--this.#intervalsToCount <= 0 && isNeeded) await this.count()
     }
@@ -100,13 +100,13 @@ export class BalancerCopies {
         signal.throwIfAborted()
         const code = errorCode(err)
         if (code === 'STORE_NOT_AUTHORIZED') deniedMs = clock.now()
-        // An authorization from before 0.12 may deny the command, which costs nothing while there is room.
+        // An authorization may deny the command, which costs nothing while there is room.
         if (code === 'STORE_NOT_AUTHORIZED' && this.#hasPausedCopy())
           logger.warn(
             { code, err },
             'cannot tell the balancer that a copy lacks room, so it gets no other target; allow reportBalancerCopies for brokers',
           )
-        // The life cycle reports an absent controller and a lost registration, and a controller of 0.11 lacks the command.
+        // The life cycle reports an absent controller and a lost registration.
         else logger.debug({ code, err }, "cannot report the balancer's copies to the controller, retrying")
       })
     }

@@ -164,8 +164,8 @@ export class FetchSession {
       this.#makeReady(subscription)
     else if (
       position.highWatermark < log.highWatermark ||
-      (position.replicatedOffset >= 0 && position.replicatedOffset !== log.replicatedOffset) ||
-      (position.compactedOffset >= 0 && position.compactedOffset < log.compactedOffset)
+      position.replicatedOffset !== log.replicatedOffset ||
+      position.compactedOffset < log.compactedOffset
     )
       this.#stale.add(subscription)
   }
@@ -225,7 +225,7 @@ export class FetchSession {
       if (room <= 0) break
       this.#remove(subscription)
       const throttle = this.#isThrottled(subscription.replica) ? this.#context.throttle : undefined
-      const sized = await this.#answer(subscription, Math.min(room, throttle?.bytesPerTurn ?? room), maxBytes)
+      const sized = await this.#answer(subscription, Math.min(room, throttle?.bytesPerTurn ?? room))
       throttle?.record(sized.bytes)
       // What was read after the leadership ended may belong to another leader's log.
       if (subscription.replica.leader === subscription.leader) response.add(sized)
@@ -235,11 +235,7 @@ export class FetchSession {
     return response
   }
 
-  async #answer(
-    { position, replica, diverging }: Subscription,
-    room: number,
-    maxBytes: number,
-  ): Promise<SizedAnswer> {
+  async #answer({ position, replica, diverging }: Subscription, room: number): Promise<SizedAnswer> {
     const { log } = replica
     const { topicId, partitionId, leaderEpoch, fetchOffset } = position
     const { highWatermark, startOffset: logStartOffset, replicatedOffset, compactedOffset } = log
@@ -257,15 +253,14 @@ export class FetchSession {
       const { logger, maxFrameBytes } = this.#context
       logger.error(
         { partition: replica.name, offset: fetchOffset, bytes: oversizedBytes, maxFrameBytes },
-        "cannot replicate a partition, because its next batch or its producer state exceeds the transport's frame limit",
+        "cannot replicate a partition, because its next batch exceeds the transport's frame limit",
       )
       return { answer: { ...common, kind: AnswerKind.oversized, oversizedBytes }, bytes: 0 }
     }
     if (diverging === 'reset' || fetchOffset < logStartOffset) {
       const { producers, transactions } = log.producers.before(logStartOffset)
       const answer = { ...common, kind: AnswerKind.reset, producers, transactions }
-      const bytes = encodeAnswer(answer).length
-      return this.#queue.canCarry(bytes, maxBytes) ? { answer, bytes } : oversized(bytes)
+      return { answer, bytes: encodeAnswer(answer).length }
     }
     if (diverging !== undefined) {
       const ending = { divergingEpoch: diverging.epoch, divergingEndOffset: diverging.endOffset }

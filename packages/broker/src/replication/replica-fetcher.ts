@@ -201,13 +201,13 @@ export class ReplicaFetcher {
   }
 
   #measure(session: Session, positions: number, response: ReplicaFetchResponse, sentMs: number): void {
-    const { clock, maxWaitMs } = this.#context
+    const { clock } = this.#context
     const { answers, pieces, heldMs } = response
     const nowMs = clock.now()
     let dataBytes = 0
     for (const { records } of answers) dataBytes += records.length
     for (const { bytes } of pieces) dataBytes += bytes.length
-    const transferMs = Math.max(0, nowMs - sentMs - (heldMs < 0 ? maxWaitMs : heldMs))
+    const transferMs = Math.max(0, nowMs - sentMs - heldMs)
     this.#pace.received(dataBytes + (positions + answers.length) * partitionBytes, transferMs)
     this.#progress.responded(dataBytes > 0 || positions + session.inFlight === 0, nowMs)
   }

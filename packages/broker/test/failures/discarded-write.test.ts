@@ -16,8 +16,7 @@ function reportTo(code: StoreError['code']): Promise<boolean> {
   return doubtReplicas({ execute, image } as never, 1, new Map([[`${topicId}-0`, 3]]))
 }
 
-t.test('under a controller that lacks the command, the whole restart is unclean', async (t) => {
-  t.equal(await reportTo('STORE_UPGRADE_PENDING'), false)
+t.test('if an authorization denies the command, the whole restart is unclean', async (t) => {
   t.equal(await reportTo('STORE_NOT_AUTHORIZED'), false)
   await t.rejects(reportTo('STORE_NO_LEADER'), { code: 'STORE_NO_LEADER' })
 })

@@ -211,7 +211,7 @@ t.test('a controller that does not raise the epoch is reported, and asked again'
   await cluster.beat(3, { wantFence: true })
   calls[0]!.resolve(true)
   await wait(1)
-  t.match(warnings, [/needs controllers of release 0.10/])
+  t.match(warnings, [/must raise the epoch/])
   t.equal(warnings.length, 1)
   t.ok(cluster.calls.filter(({ name }) => name === 'alterPartition').length > 1)
 })

@@ -25,7 +25,7 @@ t.test(
         sessionId: 1,
         sequence: 0,
         maxWaitMs: 10,
-        maxBytes: -1,
+        maxBytes: 1_048_576,
         positions: [],
       }
       return clock.settle(client.request(replicaFetchApi, { ...defaults, ...request }))

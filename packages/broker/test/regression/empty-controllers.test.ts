@@ -131,27 +131,3 @@ t.test('a label without the id opens on a store that has one, and is not written
   await disk.serve(store)
   t.same([disk.resets, disk.writes], [2, 0])
 })
-
-t.test('a new server starts without the id if the leader does not know the command', async (t) => {
-  const { opened, alone, quorum, begin } = world(t)
-  const { transport, ...shared } = quorum()
-  await begin({ ...shared, transport, ...alone('store'), id: 1 })
-  // Under another name, the command is as unknown as it is to release 0.11.
-  const renamed = (frame: Uint8Array | readonly Uint8Array[]) =>
-    Buffer.from(Buffer.concat([frame].flat()).toString('latin1').replace('.id', '.xx'), 'latin1')
-  const connect: typeof transport.connect = async (...args) => {
-    const connection = await transport.connect(...args)
-    const request = connection.request.bind(connection)
-    return Object.assign(connection, {
-      request: (...[frame, options]: Parameters<typeof request>) => request(renamed(frame), options),
-    })
-  }
-  const renaming = {
-    maxFrameBytes: transport.maxFrameBytes,
-    listen: transport.listen.bind(transport),
-    connect,
-  }
-  const disk = newDisk()
-  await disk.serve(opened.add(await openStore(controller, { ...shared, transport: renaming })))
-  t.same(Object.keys(disk.label!), ['directoryId', 'brokerId', 'clusterId', 'restoredAt'])
-})

@@ -13,14 +13,11 @@ interface Link {
   readonly bytesPerSecond?: number
 }
 
-/** Broker 11 leads every partition of `t`, and broker 12 follows. `versions` are those of their replica fetch. */
-async function open(t: Test, link: Link, partitions = 1, versions = [2, 2]): Promise<RecordCluster> {
+/** Broker 11 leads every partition of `t`, and broker 12 follows. */
+async function open(t: Test, link: Link, partitions = 1): Promise<RecordCluster> {
   const cluster = await RecordCluster.begin(t, { replicaLagTimeMaxMs: 30_000 })
   useLink(cluster, link)
-  for (const [index, id] of [11, 12].entries()) {
-    cluster.fetchVersions.set(id, versions[index]!)
-    await cluster.startBroker(id)
-  }
+  for (const id of [11, 12]) await cluster.startBroker(id)
   const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({
     partitionIndex,
     brokerIds: [11, 12],
@@ -100,25 +97,13 @@ t.test('an idle fast link does not shrink the responses', async (t) => {
   )
 })
 
-for (const versions of [
-  [2, 2],
-  [2, 1],
-])
-  t.test(`responses fit the frame limit with versions ${versions.join(' and ')}`, async (t) => {
-    const cluster = await open(t, frame, 1, versions)
-    await fill(cluster, 30, 100 * kib)
-    await fill(cluster, 3, 239 * kib)
-    ok(await cluster.append(['last'], { timeoutMs: 2_000 }))
-    t.same(await cluster.stored(12), await cluster.stored(11))
-    t.same([endOf(cluster), cluster.partition.isr], [34, [11, 12]])
-  })
-
-t.test('a new follower replicates from a leader that knows only version 1', async (t) => {
-  const cluster = await open(t, {}, 1, [1, 2])
-  await fill(cluster, 10, 900 * kib)
+t.test('responses fit the frame limit', async (t) => {
+  const cluster = await open(t, frame)
+  await fill(cluster, 30, 100 * kib)
+  await fill(cluster, 3, 239 * kib)
   ok(await cluster.append(['last'], { timeoutMs: 2_000 }))
-  await cluster.clock.advance(30_000)
-  t.same([endOf(cluster), ...stalls(cluster)], [11, 0, 0])
+  t.same(await cluster.stored(12), await cluster.stored(11))
+  t.same([endOf(cluster), cluster.partition.isr], [34, [11, 12]])
 })
 
 t.test('the positions and answers of many partitions fit the frame limit', async (t) => {

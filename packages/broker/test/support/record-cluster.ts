@@ -17,7 +17,6 @@ import {
   replicationHandlers,
   type ReplicationOptions,
 } from '../../src/index.ts'
-import { replicaFetchApi } from '../../src/replication/replica-fetch-api.ts'
 import { TestCluster } from './cluster.ts'
 import { StorageFaults } from './faults.ts'
 
@@ -61,8 +60,6 @@ export class RecordCluster extends TestCluster {
   readonly #servers = new Map<number, RpcServer>()
   /** The network between the brokers, from their next start. */
   peerNetwork: MemoryNetwork = this.network
-  /** The version of the replica fetch that a broker knows, from its next start, if that is not the newest. */
-  readonly fetchVersions = new Map<number, number>()
   readonly gauges = new Map<string, number>()
   #tuning: Tuning = {}
 
@@ -136,25 +133,10 @@ export class RecordCluster extends TestCluster {
     const storage = this.storages.getOrInsertComputed(id, () => this.#tuning.storage ?? this.#newStorage())
     const transport = this.peerNetwork.transport(`broker-${id}`)
     await clock.settle(Promise.resolve(this.#servers.get(id)?.close()))
-    const known = <Known extends { key: number; versions: readonly unknown[] }>(api: Known): Known =>
-      api.key === replicaFetchApi.key
-        ? { ...api, versions: api.versions.slice(0, (this.fetchVersions.get(id) ?? Infinity) + 1) }
-        : api
-    const handlers = Array.from(
-      replicationHandlers(() => this.processes.get(id)?.broker),
-      (each) => ({
-        ...each,
-        api: known(each.api),
-      }),
-    )
+    const handlers = replicationHandlers(() => this.processes.get(id)?.broker)
     this.#servers.set(id, await serveRpc({ transport, address: `broker-${id}:9092`, handlers, clock }))
-    const connect: ReplicationOptions['connect'] = ({ host, port }) => {
-      const client = rpcClient({ transport, address: `${host}:${port}`, clock, random })
-      return {
-        request: (api, body, options) => client.request(known(api), body, options),
-        close: () => client.close(),
-      }
-    }
+    const connect: ReplicationOptions['connect'] = ({ host, port }) =>
+      rpcClient({ transport, address: `${host}:${port}`, clock, random })
     const set = (name: string, value: number): void => void this.gauges.set(`${id} ${name}`, value)
     const add = (name: string, by: number): void => set(name, (this.gauges.get(`${id} ${name}`) ?? 0) + by)
     const metrics = { set, add }
