@@ -18,7 +18,7 @@ const throttlesOf = ({ configs }: ControllerImage) =>
 const kindsOf = ({ configs }: ControllerImage): Set<string> =>
   new Set([...configs].filter(({ resourceType }) => resourceType === 110).map((row) => row.resourceName))
 
-/** The balancer was paused during a throttled move from the drained broker 2 to broker 3. The brokers need its configs. */
+/** The balancer was paused during a throttled move from the drained broker 2 to broker 3. Up to release 0.13, it has set throttle configs. */
 export const balancerRows: Fixture = {
   async write(path) {
     await using store = await openStore(balanced, { path })
@@ -39,8 +39,9 @@ export const balancerRows: Fixture = {
     const kinds = kindsOf(store.image)
     // Version 1 lacks it.
     kinds.delete('replacements')
-    assert.deepEqual(kinds, new Set(['drain', 'exempt', 'move', 'pause', 'rate', 'status']))
-    assert.equal(throttlesOf(store.image).length, 5)
+    const hasRates = kinds.delete('rate')
+    assert.deepEqual(kinds, new Set(['drain', 'exempt', 'move', 'pause', 'status']))
+    assert.equal(throttlesOf(store.image).length, hasRates ? 5 : 0)
     await addToIsr(store, 0, 3)
     await store.execute.balanceLeaders({})
     assert.deepEqual(throttlesOf(store.image), [], 'the rows say which throttles end with the move')
@@ -95,11 +96,7 @@ export const balancerRepair: Fixture = {
     assert.deepEqual(throttlesOf(store.image), [])
     await start(store, 4)
     await store.execute.runBalancer({})
-    const throttles = throttlesOf(store.image)
-    assert.ok(
-      throttles.some(({ value }) => value === '500'),
-      'beside a broker of 0.11, the throttle becomes a config',
-    )
+    assert.deepEqual(throttlesOf(store.image), [], 'a registration of 0.11 causes no throttle configs')
     await reportFull(store)
     await store.execute.alterBrokerDrain({ brokerId: 2, drained: false })
     await store.execute.alterBalancer({ paused: false })
@@ -109,8 +106,9 @@ export const balancerRepair: Fixture = {
       [{ isLow: true, neededBytes: 0 }],
       'a cancelled repair does not count as a copy that did not fit',
     )
-    return { rows, throttles }
+    return { rows }
   },
+  obsoleteKeys: ['throttles'],
 }
 
 const tolerant = defineController({ sessionTimeoutMs, balancer: { tolerance: 0.5 } })

@@ -6,6 +6,8 @@ export interface Fixture {
   write(path: string): Promise<void>
   /** Opens a copy, returns its contents, and checks that it accepts a write. */
   read(path: string): Promise<unknown>
+  /** Keys of a recording that describe what its release wrote while it read, and that this release does not write. */
+  readonly obsoleteKeys?: readonly string[]
 }
 
 /** Converts contents to JSON without losing the types that JSON lacks. */

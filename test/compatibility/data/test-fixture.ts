@@ -13,6 +13,7 @@ export function testFixture(name: string, fixture: Fixture, skip: string | false
       const copy = t.testdir()
       cpSync(path, copy, { recursive: true })
       const expected = JSON.parse(readFileSync(`${path}.json`, 'utf8'))
+      for (const key of fixture.obsoleteKeys ?? []) Reflect.deleteProperty(expected, key)
       const actual = JSON.parse(toJson(await fixture.read(copy)))
       t.strictSame(
         ['node', 'partitions'].includes(name) ? withoutNewKeys(actual, expected) : actual,

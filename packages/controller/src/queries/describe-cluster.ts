@@ -22,7 +22,7 @@ export const describeCluster = command(cluster, {}, (tx) => ({
   ...drainsOf(tx),
 }))
 
-/** The field is absent without a drain, as from a controller of 0.10. */
+/** The field is absent without a drain. */
 function drainsOf(image: ConfigsImage): { readonly drainedBrokers?: readonly number[] } {
   const ids = drainedBrokers(image)
   return ids.length === 0 ? {} : { drainedBrokers: ids }

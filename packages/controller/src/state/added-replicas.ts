@@ -3,7 +3,7 @@ import type { Partition } from './partition.ts'
 /**
  * The replicas that a partition did not have before its reassignment: `addingReplicas`, and those that only an earlier target had.
  *
- * Such an abandoned replica cannot stay in `addingReplicas`, because a controller of 0.8 would wait for it forever if it has stopped.
+ * Such an abandoned replica is not stored in `addingReplicas`, because the reassignment must not wait for it.
  * Its position identifies it instead: it precedes a target replica, whereas the original replicas that are being removed come last.
  *
  * @internal

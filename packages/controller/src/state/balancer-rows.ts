@@ -58,7 +58,7 @@ export interface OwnMove {
   readonly replicas: readonly number[]
   /** Whether the move changes the preferred leader, which is then elected at its end. */
   readonly elects: boolean
-  /** The brokers that the balancer has added to the topic's lists of throttled replicas, for this partition. */
+  /** The brokers that the balancer of an earlier release has added to the topic's lists of throttled replicas, for this partition. */
   readonly throttled?:
     | { readonly leader: readonly number[]; readonly follower: readonly number[] }
     | undefined
@@ -84,7 +84,7 @@ export interface Replacement {
   readonly isDone: boolean
 }
 
-/** A throttled rate that the balancer has set on a broker. */
+/** A throttled rate that the balancer of an earlier release has set on a broker. */
 interface OwnRate {
   readonly brokerId: number
   readonly name: string

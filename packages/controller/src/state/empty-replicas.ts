@@ -10,7 +10,7 @@ export const emptyReplicas = table(
   {
     topicId: z.string(),
     partitionId: z.int(),
-    /** The row holds only at this epoch. A controller of 0.10 changes the partition without it. */
+    /** The row holds only at this epoch. Release 0.10 may have changed the partition without it. */
     partitionEpoch: z.int(),
     /** `directory` is the missing log directory that has the replica's data, if there is one. */
     replicas: z.array(z.object({ brokerId: z.int(), directory: z.string().optional() })),

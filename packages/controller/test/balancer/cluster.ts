@@ -3,7 +3,6 @@ import type { Execute } from '@quorate/store'
 import type { Controller } from '../../src/definition.ts'
 import type { ControllerSettings } from '../../src/operations/settings.ts'
 import { isActive } from '../../src/state/activity.ts'
-import { balancerCopies } from '../../src/state/balancer-copies.ts'
 import { drainedBrokers } from '../../src/state/balancer-rows.ts'
 import { completeReplicas } from '../../src/state/comparison.ts'
 import { isOfflineDirectory, replicaDirectory } from '../../src/state/offline-directory.ts'
@@ -53,13 +52,6 @@ export class BalancedCluster extends TestCluster {
   stop(brokerId: number): void {
     this.beat(brokerId, { wantFence: true })
     this.running.delete(brokerId)
-  }
-
-  /** Registers a running broker again, as one of release 0.11 or as a current one. */
-  setRelease(brokerId: number, release: 'old' | 'new'): void {
-    const { incarnationId, features } = this.image.brokers.get(brokerId)!
-    const old = features.filter(({ name }) => name !== balancerCopies.name)
-    this.register(brokerId, { incarnationId, features: release === 'old' ? old : [...old, balancerCopies] })
   }
 
   remove(brokerId: number): void {

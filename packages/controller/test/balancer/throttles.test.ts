@@ -1,7 +1,9 @@
+import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import type { Row } from '@quorate/store'
 import t from 'tap'
 import { ConfigOperation, ConfigResource, type Controller, toKRaft } from '../../src/index.ts'
+import { balancerCopies } from '../../src/state/balancer-copies.ts'
 import { ownMoves } from '../../src/state/balancer-rows.ts'
 import { BalancedCluster, range } from './cluster.ts'
 
@@ -39,61 +41,47 @@ function ratesOfMoves({ image }: BalancedCluster): (number | undefined)[] {
   return ownMoves.values(image).map(({ bytesPerSecond }) => bytesPerSecond)
 }
 
-/** Broker 1 has release 0.11, so the balancer sets configs. */
 function draining(cluster = new BalancedCluster(range(3), { balancer })): BalancedCluster {
-  cluster.setRelease(1, 'old')
   cluster.create('a', [[1, 2]])
   cluster.drain(2)
   return cluster
 }
 
-t.test('the balancer removes only its own throttles, also after a failover', async (t) => {
-  const cluster = draining()
-  set(cluster, 'a', 'leader', '0:1')
-  set(cluster, 1, 'leader', '9')
+/** A running move of format 1, whose throttle is only in configs. The balancer has no throttle of its own. */
+function throttledByConfigs(brokers = 3): BalancedCluster {
+  const cluster = new BalancedCluster(range(brokers))
+  cluster.create('a', [[1, 2]])
+  cluster.catchesUp = () => false
+  cluster.reassign('a', 0, [1, 3])
+  load(cluster, 1)
+  cluster.run('alterBalancer', { paused: false })
   cluster.tick()
-  t.strictSame(throttles(cluster), [
-    'a follower 0:3',
-    'a leader 0:1,0:2',
-    '1 leader 9',
-    '2 leader 500',
-    '3 follower 500',
-  ])
+  assert.equal(throttles(cluster).length, 5)
+  return cluster
+}
+
+t.test('the balancer removes only its own stored throttles, also after a failover', async (t) => {
+  const cluster = throttledByConfigs()
+  set(cluster, 'a', 'leader', '0:1,0:2,1:1')
+  set(cluster, 1, 'leader', '9')
   set(cluster, 2, 'leader', '500')
   cluster.failOver()
+  cluster.catchesUp = () => true
   cluster.settle()
-  t.strictSame(throttles(cluster), ['a leader 0:1', '1 leader 9', '2 leader 500'])
+  t.strictSame(throttles(cluster), ['a leader 1:1', '1 leader 9', '2 leader 500'])
 })
 
-t.test('a running move has configs only while a broker of release 0.11 is registered', async (t) => {
-  const cluster = draining()
-  cluster.catchesUp = () => false
-  cluster.tick()
-  const configs = throttles(cluster)
-  t.equal(configs.length, 5)
-  cluster.run('alterBalancer', { paused: true })
-  cluster.setRelease(1, 'new')
-  cluster.tick()
-  t.strictSame([throttles(cluster), ratesOfMoves(cluster)], [[], [500]])
-  cluster.setRelease(3, 'old')
-  cluster.tick()
-  t.strictSame(throttles(cluster), configs)
-})
-
-t.test("beside an old broker, a removed list returns, and the cluster's rate is not hidden", async (t) => {
-  const cluster = draining()
-  cluster.catchesUp = () => false
-  cluster.tick()
-  cluster.run('legacyAlterConfigs', {
-    resources: [{ resourceType: ConfigResource.topic, resourceName: 'a', configs: [] }],
-  })
-  const name = 'leader.replication.throttled.rate'
-  cluster.run('legacyAlterConfigs', {
-    resources: [{ resourceType: ConfigResource.broker, resourceName: '', configs: [{ name, value: '9' }] }],
-  })
-  cluster.tick()
-  t.strictSame(throttles(cluster), ['a follower 0:3', 'a leader 0:1,0:2', ' leader 9', '3 follower 500'])
-})
+t.test(
+  'a move sets no configs, also while a stopped broker has a registration of release 0.11',
+  async (t) => {
+    const cluster = new BalancedCluster(range(3), { balancer })
+    const features = cluster.image.brokers.get(1)!.features.filter(({ name }) => name !== balancerCopies.name)
+    cluster.register(4, { features })
+    cluster.catchesUp = () => false
+    draining(cluster).tick()
+    t.strictSame([throttles(cluster), ratesOfMoves(cluster)], [[], [500]])
+  },
+)
 
 t.test('a move of format 1 gets its rate, and loses its configs', async (t) => {
   const cluster = new BalancedCluster(range(3), { balancer })
@@ -120,8 +108,7 @@ t.test('the rows of format 2 are written as they were recorded', async (t) => {
 })
 
 t.test('a deleted topic leaves no throttle', async (t) => {
-  const cluster = draining()
-  cluster.tick()
+  const cluster = throttledByConfigs()
   cluster.run('deleteTopics', { topics: [{ name: 'a' }] })
   cluster.tick()
   t.strictSame([throttles(cluster), cluster.status.moving], [[], 0])
@@ -158,9 +145,7 @@ t.test(
 )
 
 t.test('a move that gets another target leaves no throttle', async (t) => {
-  const cluster = draining(new BalancedCluster(range(4), { balancer }))
-  cluster.catchesUp = () => false
-  cluster.tick()
+  const cluster = throttledByConfigs(4)
   cluster.remove(cluster.partition('a').addingReplicas[0]!)
   cluster.settle()
   cluster.catchesUp = () => true
@@ -178,5 +163,5 @@ t.test("a controller with another rate replaces its predecessor's for the next m
   cluster.catchesUp = () => false
   cluster.create('b', [[1, 2]])
   cluster.settle()
-  t.ok(throttles(cluster).includes('3 follower 900'))
+  t.strictSame(new Set(ratesOfMoves(cluster)), new Set([900]))
 })

@@ -42,7 +42,7 @@ t.test('an abandoned replica that the minimum ISR needs stays, and does not bloc
   const { cluster, lists } = moving([1], [4, 5], 2)
   cluster.sync('a', 0, [1, 4])
   cluster.reassign('a', 0, [3, 5])
-  // A controller of 0.8 waits for every replica that is listed as added.
+  // A reassignment waits for every replica that is listed as added.
   t.same(lists(), ['1,3,4,5', '3,5', '1,4'])
   cluster.beat(4, { wantFence: true })
   cluster.sync('a', 0, [1, 3, 5])

@@ -27,7 +27,7 @@ export function balancerHealth(): HealthCheck<typeof cluster> {
           !isLeader && {
             code: 'STORE_BALANCER_INACTIVE',
             message:
-              'this controller has the balancer turned on, but the active controller does not run it; upgrade all controllers, and give them the same balancer setting',
+              'this controller has the balancer turned on, but the active controller does not run it; give all controllers the same balancer setting',
             afterMs: inactiveMs,
           },
       ],

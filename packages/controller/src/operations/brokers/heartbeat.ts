@@ -26,7 +26,7 @@ type State = 'fenced' | 'unfenced' | 'leaving' | 'gone'
  * Records a broker's heartbeat and returns its state. A broker is unfenced once it has applied its own registration. It may
  * shut down once it leads no partition and all other brokers know that. Heartbeats travel inside the broker's metadata fetch.
  *
- * The result also has the controller's `sessionTimeoutMs`, from release 0.11.
+ * The result also has the controller's `sessionTimeoutMs`.
  *
  * Refuses with STALE_BROKER_EPOCH: the broker must register again.
  */

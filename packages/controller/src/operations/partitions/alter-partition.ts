@@ -127,7 +127,7 @@ function faultOf(tx: Cluster, { brokerId, before, want }: Asked): Parameters<typ
     return ['INVALID_REQUEST', 'the ISR must hold only the leader while it recovers']
   if (want.leaderRecoveryState === 1 && leaderRecoveryState === 0)
     return ['INVALID_REQUEST', 'a recovered leader cannot return to recovering']
-  // A leader of 0.10 would add such a replica again.
+  // The leader's image may not show the suspension yet.
   const suspended = isr.find((id) => !before.isr.includes(id) && suspensionOf(tx, before, id) !== undefined)
   if (suspended !== undefined) return ['INELIGIBLE_REPLICA', `broker ${suspended} has suspended its replica`]
   const other = want.newIsrWithEpochs.find(

@@ -119,8 +119,7 @@ function comparing(
   const damaged = isHeld ? [] : compared.filter((id) => isDamaged(partition, id))
   const away = compared.filter((id) => !isActive(view, id) && !damaged.includes(id))
   const brokers = [...away, ...damaged].toSorted((a, b) => a - b)
-  if (brokers.length === 0)
-    return waitFor(compared, ' to report the ends of the logs; upgrade any that runs an earlier release')
+  if (brokers.length === 0) return waitFor(compared, ' to report the ends of the logs')
   const steps = [
     ...(away.length > 0 ? [`start ${named(away)}`] : []),
     ...damaged.map((id) => `broker ${id} has a damaged replica: ${salvage}`),

@@ -68,7 +68,7 @@ function record(tx: Tx<typeof parts>, report: LogEnd): void {
   const { topicId, partitionId } = report
   const partition = tx.partitions.get([topicId, partitionId])
   if (partition?.leaderEpoch !== report.leaderEpoch) return
-  // A controller of release 0.5 that elects a leader leaves the replicas in doubt eligible, where they cannot catch up.
+  // An election that release 0.5 has stored leaves the replicas in doubt eligible, where they cannot catch up.
   if (partition.leader !== -1) return void changePartition(tx, partition, {}, rulesByTopic(tx)(topicId))
   const awaited = comparedReplicas(tx, partition)
   const senders = awaited.length > 0 ? awaited : doubtedReplicas(partition)
