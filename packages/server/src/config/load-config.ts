@@ -61,7 +61,8 @@ export function parseConfig(text: string, name: string): Config {
 }
 
 function checkConfig(text: string, name: string): CheckedConfig {
-  if (isProperties(text)) return { ...parseServerProperties(text, name), isServerProperties: true }
+  if (isProperties(text))
+    return { ...parseServerProperties(text, name), warnings: [], isServerProperties: true }
   const document = configDocument(text, name)
   const config = document.as(configSchema)
   const inconsistency = findInconsistency(config)

@@ -4,8 +4,8 @@ const pathKeys = new Set(['dataDirectory', 'certificate', 'key', 'authorities'])
 const addressKeys = new Set(['address', 'advertised', 'controllerAddresses'])
 
 /**
- * Values that fit the schema but are almost certainly mistakes. Earlier releases accepted them, so a formatted node only warns;
- * `format` refuses them.
+ * Values that fit the schema but are almost certainly mistakes. `format` refuses them. A formatted node only warns, because
+ * its data may be in a directory whose name is such a value.
  */
 export function suspectValues(config: Config): readonly Inconsistency[] {
   return Array.from(stringsOf(config, [])).flatMap(({ path, text }) => {

@@ -23,7 +23,7 @@ type Client = Pick<StoreClient<{}>, 'status'>
 const pollMs = 500
 
 /**
- * Asks each of `addresses`, which relay the status of the other members. It asks a member itself only if either is of release 0.6.
+ * Asks each of `addresses`, which relay the status of the other members. It asks a member itself only if none has relayed its status.
  *
  * @throws what `client.status` throws, if none responds
  */
@@ -68,7 +68,7 @@ export function problemsIn(nodes: readonly NodeReport[]): NodeProblem[] {
   return clusterProblems(nodes.flatMap(({ status }) => status ?? []))
 }
 
-/** On a quorum, all working voters have to agree, because one of release 0.6 knows only its own links. A log backend has only the given nodes. */
+/** On a quorum, all working voters have to agree, because each may have seen a fault that the others have not heard of yet. A log backend has only the given nodes. */
 function mayStopOne(nodes: readonly NodeReport[]): boolean {
   const statuses = nodes.flatMap(({ status }) => status ?? [])
   if (statuses[0]!.spareVoters === undefined)

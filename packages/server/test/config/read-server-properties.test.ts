@@ -52,12 +52,6 @@ t.test('the keys of KIP-848 groups are translated, and unsupported items are nam
     groupConsumerMaxSize: 7,
   })
   t.match(notices.at(-1), /not supported: streams$/)
-  t.match(parse('group.consumer.session.timeout.ms=5000').warnings, [
-    /group\.consumer\.heartbeat\.interval\.ms/,
-  ])
-  t.match(parse('group.coordinator.rebalance.protocols=consumer').warnings, [
-    /protocols.*must include classic/,
-  ])
 })
 
 t.test('a broker replicates over a port of its own', async (t) => {

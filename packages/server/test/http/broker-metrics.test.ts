@@ -10,7 +10,7 @@ import { batchOf, fetchValues, produce } from '../kafka/support/requests.ts'
 import { wireClient } from '../kafka/support/wire-client.ts'
 import { get } from './support.ts'
 
-t.test('metrics show that writes fail, and keep the names of release 0.3', async (t) => {
+t.test('metrics show that writes fail', async (t) => {
   const root = t.testdir()
   let freeBytes = 2 ** 40
   await using storage = await openPartitionStorage({

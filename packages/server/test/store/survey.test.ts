@@ -41,20 +41,23 @@ t.test('one address shows the problems of every member, and no other is asked', 
   t.match(surveyView(found), /^node 1: STORE_DISK_FULL since .*: the disk is full$/m)
 })
 
-t.test('members of release 0.6 are asked, and a follower among them can close the gate', async (t) => {
-  const members = [member(1), member(2), member(3)]
-  const status = async (address?: string) => {
-    const nodeId = Number(address!.at(-1))
-    return {
-      ...own,
-      nodeId,
-      role: nodeId === 1 ? 'leader' : 'follower',
-      members,
-      spareVoters: Number(nodeId === 1),
-    } as unknown as StoreStatus
-  }
-  t.match(await survey({ status }, ['peer-1']), { mayStopOne: false, nodes: { length: 3 } })
-})
+t.test(
+  'members whose status is not relayed are asked, and a follower among them can close the gate',
+  async (t) => {
+    const members = [member(1), member(2), member(3)]
+    const status = async (address?: string) => {
+      const nodeId = Number(address!.at(-1))
+      return {
+        ...own,
+        nodeId,
+        role: nodeId === 1 ? 'leader' : 'follower',
+        members,
+        spareVoters: Number(nodeId === 1),
+      } as unknown as StoreStatus
+    }
+    t.match(await survey({ status }, ['peer-1']), { mayStopOne: false, nodes: { length: 3 } })
+  },
+)
 
 t.test('the table has the release of each node that reports one', async (t) => {
   const members = [member(1), member(2, { status: { ...own, nodeId: 2, role: 'follower' } })]

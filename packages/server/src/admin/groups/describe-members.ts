@@ -32,7 +32,7 @@ export async function describeMembers(coordinator: KafkaConnection, groupId: str
   }
 }
 
-/** An older broker would close the connection after an unknown request. */
+/** A broker of Apache Kafka 3 would close the connection after an unknown request. */
 async function servesConsumerGroups(broker: KafkaConnection): Promise<boolean> {
   const { apiKeys } = await broker.request(ApiVersions, {
     clientSoftwareName: 'quorate',

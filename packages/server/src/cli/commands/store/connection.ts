@@ -28,20 +28,10 @@ export async function withStore(
     try {
       await use({ client, options })
     } catch (error) {
-      const peers = errorCode(error) === 'STORE_UPGRADE_PENDING' ? await upgraded(client, options.peers) : []
-      if (peers.length === 0 || peers.length === options.peers.length) throw await diagnosed(error, client)
-      // Nothing was done, and the other nodes may know the request.
-      await using newer = connectStore({}, { ...options, peers })
-      await use({ client: newer, options: { ...options, peers } })
+      throw await diagnosed(error, client)
     }
   }
   await raceSignal(attempt(), terminal.signal)
-}
-
-/** The addresses of the nodes whose release has a status. */
-async function upgraded(client: Connection['client'], peers: readonly string[]): Promise<string[]> {
-  const results = await Promise.allSettled(peers.map((address) => client.status(address)))
-  return peers.filter((_, index) => results[index]!.status === 'fulfilled')
 }
 
 /** A request for the leader cannot tell a refused login from an election, and a read that waits for a leader looks like a silent node. */
