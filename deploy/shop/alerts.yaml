@@ -35,10 +35,8 @@ groups:
         annotations:
           summary: 'Writes may stop if one more voter fails. quorate store status says why.'
       - alert: StoreProblem
-        # Only causes. The second line is for nodes of release 0.6, which name none.
-        expr: >-
-          quorate_store_root_problem{job="shop"} > 0
-          or (quorate_store_problem{job="shop"} > 0 unless on (instance) quorate_store_event_loop_delay_seconds{job="shop"})
+        # Only causes.
+        expr: quorate_store_root_problem{job="shop"} > 0
         for: 1m
         labels: { severity: warning }
         annotations:

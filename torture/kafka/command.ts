@@ -38,7 +38,7 @@ export const kafkaPowerCuts = defineCampaign({
 Fails if an acknowledged record is lost, or if a partition with enough intact replicas gets no leader.`,
   flags: {
     ...flags,
-    previous: text('FILE', undefined, 'the program of an earlier release, which some brokers run'),
+    previous: text('FILE', undefined, 'the program of the last release, which some brokers run'),
   },
   run: (options) => runPowerCuts(options, options.previous),
 })

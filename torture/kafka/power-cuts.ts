@@ -25,7 +25,7 @@ const nameOf = ({ topic, partition }: Model): string => `<${topic}-${partition}>
  * Cuts the power of three nodes under load, while up to three of them write a group, and in a third of the rounds again during the
  * recovery. One node stays away. Every partition with `min.insync.replicas` intact replicas must get a leader, and none may lose a record.
  *
- * @param previous - the program of an earlier release, which some nodes run until they are upgraded. Only losses count then
+ * @param previous - the program of the last release, which some nodes run until they are upgraded
  */
 export async function runPowerCuts(
   { directory, seconds, seed, report }: CampaignOptions,
@@ -73,8 +73,7 @@ export async function runPowerCuts(
       id !== away &&
       (!groups.has(id) || (torn.get(id) === 'data' && !groups.get(id)!.includes(nameOf(model))))
     const required = models.filter(
-      (model) =>
-        previous === undefined && model.replicas.filter((id) => isIntact(model, id)).length >= model.minIsr,
+      (model) => model.replicas.filter((id) => isIntact(model, id)).length >= model.minIsr,
     )
     start(back)
     if (random.chance(33)) {

@@ -1,22 +1,19 @@
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { checkoutOf, fromFlag } from '../campaign/checkout.ts'
 import { clusterFlags } from '../campaign/options.ts'
 import { saveViolations } from '../campaign/violations.ts'
 import { runUnderWrites } from '../cluster/campaign.ts'
-import type { Node } from '../cluster/node.ts'
 import { defineCampaign } from '../runner/campaign.ts'
 import { integer, positive, toggle, UsageError } from '../runner/flags.ts'
-import { hasNewFeatures, offeredTooEarly, useNewFeatures } from './new-features.ts'
+import { useNewFeatures } from './new-features.ts'
 import { produceAndConsume } from './records.ts'
 import { rollingUpgrade } from './rolling-upgrade.ts'
 
 export const upgrade = defineCampaign({
   name: 'upgrade',
-  help: `Upgrades three controllers and three brokers from a release to this checkout, one process at a time.
-Clients write metadata and, if the release serves Kafka clients, produce and consume. Transactions and KIP-848 groups
-must be refused while a broker without them is registered, and must work afterwards. It also fails if one of the two
-versions never led the mixed quorum.`,
+  help: `Upgrades three controllers and three brokers from the last release to this checkout, one process at a time.
+Clients write metadata, produce and consume. Transactions and KIP-848 groups must work afterwards. It also fails if one of
+the two versions never led the mixed quorum.`,
   flags: {
     ...clusterFlags,
     nodes: integer(3, 'controllers, and as many brokers'),
@@ -26,29 +23,21 @@ versions never led the mixed quorum.`,
   },
   async run(options) {
     const { from, directory } = options
-    if (from === undefined) throw new UsageError('--from must name the commit of a release, such as ed1aa57')
+    if (from === undefined) throw new UsageError('--from must name the commit of a release, such as 999d093f')
     using old = checkoutOf(from)
     const bin = join(old.root, 'packages/server/src/bin.ts')
-    const hasKafka = existsSync(join(old.root, 'packages/kafka'))
-    const result = await runUnderWrites({ ...options, bin, hasKafka }, async (target) => {
+    const result = await runUnderWrites({ ...options, bin, hasKafka: true }, async (target) => {
       const done = new AbortController()
       const brokers = target.cluster.brokers.flatMap(({ kafkaAddress }) => kafkaAddress ?? [])
-      const addsFeatures = hasKafka && !(await hasNewFeatures(brokers[0]!))
-      const refusals: string[][] = []
-      const whileMixed = async (upgraded: readonly Node[]): Promise<void> => {
-        for (const { kafkaAddress } of addsFeatures ? upgraded : [])
-          refusals.push(await offeredTooEarly(kafkaAddress!))
-      }
       const [counts, records] = await Promise.all([
-        rollingUpgrade(target, options, whileMixed).finally(() => done.abort()),
-        hasKafka ? produceAndConsume(brokers, done.signal) : undefined,
+        rollingUpgrade(target, options).finally(() => done.abort()),
+        produceAndConsume(brokers, done.signal),
       ])
-      if (hasKafka) await useNewFeatures(brokers)
-      return { ...counts, records, refusals }
+      await useNewFeatures(brokers)
+      return { ...counts, records }
     })
-    const { calls, violations, upgraded, oldLeaders, newLeaders, records, refusals } = result
-    const tooEarly = refusals.flat()
-    const recordViolations = records?.violations ?? []
+    const { calls, violations, upgraded, oldLeaders, newLeaders, records } = result
+    const recordViolations = records.violations
     const outcomes = (outcome: string): number => calls.filter((call) => call.outcome === outcome).length
     const lost = violations.filter(({ rule }) => rule === 'lost').length
     const figures = {
@@ -61,17 +50,12 @@ versions never led the mixed quorum.`,
       'offsets at which nodes were compared': result.images,
       'acknowledged and lost': lost,
       'other violations': violations.length - lost,
-      ...(records && {
-        'records acknowledged': records.acknowledged,
-        'records consumed': records.consumed,
-        'records lost, duplicated or reordered': recordViolations.length,
-        'upgraded brokers asked for new features': refusals.length,
-        'new features offered too early': tooEarly.length,
-      }),
+      'records acknowledged': records.acknowledged,
+      'records consumed': records.consumed,
+      'records lost, duplicated or reordered': recordViolations.length,
     }
     const lines = [
       ...saveViolations(directory, violations, (violation) => violation.calls ?? []),
-      ...tooEarly,
       ...recordViolations,
     ]
     if (oldLeaders === 0 || newLeaders === 0) lines.push('one of the two versions never led the mixed quorum')

@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
-import { KafkaCode } from '@quorate/kafka-protocol'
-import {
-  ApiVersions,
-  ConsumerGroupHeartbeat,
-  FindCoordinator,
-  InitProducerId,
-} from '@quorate/kafka-protocol/messages'
+import { ApiVersions, ConsumerGroupHeartbeat } from '@quorate/kafka-protocol/messages'
 import { eventually } from '@quorate/testkit'
 import { withAdmin } from '../kafka/cluster.ts'
 import { consume } from '../kafka/interop/programs.ts'
@@ -25,37 +19,11 @@ const join = {
   topicPartitions: [],
 }
 
-/** Whether a broker has the code for KIP-848 groups, which was released together with transactions. */
-export async function hasNewFeatures(broker: string): Promise<boolean> {
-  using connection = await Connection.open(broker)
-  const { apiKeys } = await connection.request(ApiVersions, 3, client)
-  return apiKeys.some(({ apiKey }) => apiKey === ConsumerGroupHeartbeat.key)
-}
-
 async function finalizedAt(connection: Connection): Promise<string[]> {
   const { finalizedFeatures } = await connection.request(ApiVersions, 3, client)
   return features.filter((name) =>
     finalizedFeatures.some((one) => one.name === name && one.maxVersionLevel > 0),
   )
-}
-
-/** Asks an upgraded broker while an old one is registered. @returns what it offers although it must not */
-export async function offeredTooEarly(broker: string): Promise<string[]> {
-  using connection = await Connection.open(broker)
-  const responses = {
-    FindCoordinator: await connection.request(FindCoordinator, 3, { key: 'early', keyType: 1 }),
-    InitProducerId: await connection.request(InitProducerId, 4, {
-      transactionalId: 'early',
-      transactionTimeoutMs: 10_000,
-    }),
-    ConsumerGroupHeartbeat: await connection.request(ConsumerGroupHeartbeat, 1, join),
-  }
-  return [
-    ...Object.entries(responses)
-      .filter(([, { errorCode }]) => errorCode !== KafkaCode.UNSUPPORTED_VERSION)
-      .map(([api, { errorCode }]) => `${api} returned ${errorCode}`),
-    ...(await finalizedAt(connection)).map((name) => `${name} is finalized`),
-  ].map((what) => `${broker} in a mixed cluster: ${what}`)
 }
 
 /** @throws Error unless an upgraded cluster offers both features, hides an aborted transaction, and assigns a partition */

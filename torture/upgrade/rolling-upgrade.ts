@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { currentBin } from '../cluster/cluster.ts'
 import type { BreakOptions } from '../cluster/faults.ts'
-import type { Node } from '../cluster/node.ts'
 
 /** What a rolling upgrade did. */
 export interface UpgradeCounts {
@@ -14,13 +13,10 @@ export interface UpgradeCounts {
 /**
  * Restarts every node on this checkout's program, controllers and brokers alternately, after SIGTERM or SIGKILL. While the
  * quorum is mixed, a voter of each version leads in turn.
- *
- * @param whileMixed - called with the upgraded brokers while a node is down, and an old broker is still registered
  */
 export async function rollingUpgrade(
   { cluster, client, random }: Omit<BreakOptions, 'signal'>,
   { minutes, pipelined }: { readonly minutes: number; readonly pipelined: boolean },
-  whileMixed: (brokers: readonly Node[]) => Promise<void>,
 ): Promise<UpgradeCounts> {
   const { controllers, brokers } = cluster
   const counts = { upgraded: 0, oldLeaders: 0, newLeaders: 0 }
@@ -28,7 +24,6 @@ export async function rollingUpgrade(
   await delay(pauseMs)
   for (const node of controllers.flatMap((controller, index) => [controller, brokers[index]!])) {
     await node.kill(random.chance(50) ? 'SIGKILL' : 'SIGTERM')
-    await whileMixed(brokers.filter(({ program }) => program.file === currentBin))
     node.program.file = currentBin
     if (pipelined) node.configure({ pipelinesFetches: true })
     await node.start()

@@ -32,16 +32,11 @@ const cases: Readonly<Record<string, readonly [Series, ...firing: string[]]>> = 
   'a disk stalls, and so does the archive': [
     {
       ...healthy,
-      '2 quorate_store_event_loop_delay_seconds': 0,
       '2 quorate_store_root_problem code="STORE_DISK_STALLED"': 1,
       '2 quorate_store_problem code="STORE_DISK_STALLED"': 1,
       '2 quorate_store_problem code="STORE_ARCHIVE_STALLED"': 1,
     },
     'StoreProblem STORE_DISK_STALLED',
-  ],
-  'a node of the last release has a problem': [
-    { ...healthy, '2 quorate_store_problem code="STORE_DISK_FULL"': 1 },
-    'StoreProblem STORE_DISK_FULL',
   ],
   'Prometheus has an old password': [nodes([0], [0], [0]), 'StoreNodeDown', 'StoreNotScraped'],
   'only the leader cannot be scraped': [nodes([0], [1, 0, 1], [1, 0, 1]), 'StoreNodeDown'],
