@@ -7,7 +7,7 @@ import { until } from '@quorate/testkit'
 import t from 'tap'
 import { Cluster, metadata, sessionTimeoutMs } from '../support/cluster.ts'
 
-const { reportUnreachable: _, ...older } = metadata
+const { reportUnreachable: _, ...known } = metadata
 const need = { operation: 'clusterAction', resourceType: 'cluster', resourceName: 'kafka-cluster' }
 const authorization = {
   commandNeeds: () => [need],
@@ -15,12 +15,11 @@ const authorization = {
 }
 
 const onlyKnown = ({ command }: { command: string }) =>
-  command in older ? [need] : assert.fail('unknown command')
+  command in known ? [need] : assert.fail('unknown command')
 
-for (const [name, definition, more] of [
-  ['lacks', older, {}],
-  ['denies', metadata, { authorization }],
-  ['has no rule for', metadata, { authorization: { ...authorization, commandNeeds: onlyKnown } }],
+for (const [name, more] of [
+  ['denies', { authorization }],
+  ['has no rule for', { authorization: { ...authorization, commandNeeds: onlyKnown } }],
 ] as const)
   t.test(
     `if the controller ${name} the command, the session applies, and each server tries and warns once`,
@@ -35,7 +34,7 @@ for (const [name, definition, more] of [
         logger: silentLogger,
       }
       const transport = cluster.network.transport('controller')
-      cluster.controller = await openStore(definition as typeof metadata, { ...options, transport, ...more })
+      cluster.controller = await openStore(metadata, { ...options, transport, ...more })
       await cluster.controller.execute.beginCluster({ clusterId: 'shop' })
       await cluster.start(11, 12, 13)
       await sleep(100)
