@@ -1,7 +1,7 @@
 import { writeBatch } from '../protocol/batch-codec.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import type { Complete, Definition, RecordOf } from '../schema/definition/parts.ts'
-import { engineOf } from '../state-machine/engine.ts'
+import { passiveEngineOf } from '../state-machine/engine.ts'
 
 /** The position of a batch in the chain of a store's batches. */
 export interface BatchLink {
@@ -25,6 +25,6 @@ export function encodeStoreBatch<D extends Definition>(
 ): Uint8Array {
   const out = new ByteWriter()
   const header = { id, previous, now, continues: false, isContinued: false, answered: [], announced: [] }
-  writeBatch(out, { ...header, records: engineOf<D>(definition).encodeRecords(records) })
+  writeBatch(out, { ...header, records: passiveEngineOf<D>(definition).encodeRecords(records) })
   return out.written()
 }

@@ -1,5 +1,5 @@
 import type { Definition } from '../schema/definition/parts.ts'
-import { engineOf } from '../state-machine/engine.ts'
+import { passiveEngineOf } from '../state-machine/engine.ts'
 import type { Outline } from '../schema/codecs/shape.ts'
 import { differences } from '../schema/evolution/outline-changes.ts'
 
@@ -9,7 +9,7 @@ import { differences } from '../schema/evolution/outline-changes.ts'
  * @throws STORE_DEFINITION_INVALID
  */
 export function outline(definition: Definition): Outline {
-  return engineOf(definition).schema.packed.outline
+  return passiveEngineOf(definition).schema.packed.outline
 }
 
 /** An {@link outline} as the compiler sees it in a JSON file. */
@@ -23,7 +23,7 @@ export type JsonOutline = Readonly<Record<string, { readonly name: string; reado
  * @throws STORE_DEFINITION_INVALID
  */
 export function incompatibilities(older: JsonOutline, definition: Definition): string[] {
-  const engine = engineOf(definition)
+  const engine = passiveEngineOf(definition)
   return [
     ...differences(older as Outline, engine.outline),
     ...engine.schema.packed.differencesFrom(older as Outline),

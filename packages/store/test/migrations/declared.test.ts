@@ -4,6 +4,7 @@ import { buffer } from 'node:stream/consumers'
 import t from 'tap'
 import { z } from 'zod'
 import {
+  asInput,
   backupStore,
   given,
   incompatibilities,
@@ -139,10 +140,15 @@ t.test(
 
 t.test('migrations chain from any version, and stored outputs are not transformed again', async (t) => {
   const cents = z.number().transform((n) => n * 100)
+  const writes = 'output'
   const third = { age: z.int(), price: cents }
-  const toThird = migration({ id, ...second }, (row) => ({ id: row.id, age: row.age + 1, price: 2 }))
-  const toFourth = migration({ id, ...third }, (row) => ({ ...row, age: `${row.age}` }))
-  const v4 = version({ age: z.string(), price: cents }, { migrations: [toSecond, toThird, toFourth] })
+  const toThird = migration(
+    { id, ...second },
+    (row) => ({ id: row.id, age: row.age + 1, price: asInput(2) }),
+    { writes },
+  )
+  const toFourth = migration({ id, ...third }, (row) => ({ ...row, age: `${row.age}` }), { writes })
+  const v4 = version({ age: z.string(), price: cents }, { migrations: [toSecond, toThird, toFourth], writes })
   t.same(incompatibilities(outline(v2), v4), [])
   for (const stopsAtSecond of [false, true]) {
     const place = await filled(inMemory(), 1)

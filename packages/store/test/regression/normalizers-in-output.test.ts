@@ -1,10 +1,7 @@
-// Virtual time.
-// Own process: it checks warnings that a process emits once.
 import t from 'tap'
 import { z } from 'zod'
-import { backupStore, command, given, openStore, restoreStore, table } from '../../src/index.ts'
+import { command, given, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
-import { captureWarnings } from '../support/warnings.ts'
 
 function stored(field: Any, input: Any, value: unknown): unknown {
   const rows = table(1, { id: z.int(), field }, { key: 'id', writes: 'output' })
@@ -25,16 +22,4 @@ t.test('a normalizer does not change the output of a transform beside it', async
   t.equal(stored(id, id, 1), 'ID-1')
   const marked = z.object({ a: z.string().toLowerCase() }).overwrite(({ a }) => ({ a: `${a}X` }))
   t.same(stored(marked, marked, { a: 'Q' }), { a: 'qX' })
-})
-
-t.test('a restore warns of inferred transforms', async (t) => {
-  const path = t.testdir()
-  const definition = {
-    rows: table(1, { id: z.int(), cents: z.int().transform((n) => 100 * n) }, { key: 'id' }),
-  }
-  const warnings = captureWarnings(t)
-  await using store = await openStore(definition, { path: `${path}/a` })
-  await backupStore(store, `${path}/backup`)
-  await using _ = await restoreStore(definition, `${path}/backup`, { path: `${path}/b` })
-  t.equal(warnings.filter(({ code }) => code === 'STORE_CONVERSION_INFERRED').length, 2)
 })

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { asInput } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 
 /** Conversions that are not idempotent, each with inputs that can equal its outputs where the types allow. */
@@ -129,12 +130,14 @@ export class EditGenerator {
     return this.#fresh(kind, (leaf) => {
       const { schema, inputs } = leaves[leaf]
       const source = this.pick(['literal', 'raw', leaf])
-      // The rule takes a literal for the stored value that it equals, so only inputs collide.
-      const given = this.pick<unknown>(source === 'literal' ? inputs.slice(0, 2) : inputs)
+      const given = this.pick<unknown>(inputs)
       const expected = schema.parse(given)
-      if (source === 'literal') return { build: () => given, expected }
+      if (source === 'literal') return { build: () => asInput(given), expected }
       const index = (this.input[source] as unknown[]).push(given) - 1
-      return { build: (_, input) => input[source][index], expected }
+      return {
+        build: (_, input) => (source === 'raw' ? asInput(input.raw[index]) : input[source][index]),
+        expected,
+      }
     })
   }
 

@@ -6,6 +6,7 @@ import t from 'tap'
 import { z } from 'zod'
 import {
   again,
+  asInput,
   command,
   event,
   given,
@@ -19,11 +20,12 @@ import {
 import type { Any } from '../../src/schema/definition/any.ts'
 import { PeerSchema } from '../../src/schema/evolution/peer-schema.ts'
 import { ByteWriter } from '../../src/schema/bytes/byte-writer.ts'
+import { hasTransforms } from '../../src/schema/zod/conversions.ts'
 import { Leader, reloaded } from '../support/leader.ts'
 
 /** A table with one field `v`, and commands that write it. */
-function holding(v: z.ZodType) {
-  const r = table(1, { id: z.string(), v, note: z.string().optional() }, { key: 'id' })
+function holding(v: z.ZodType, writes?: 'output') {
+  const r = table(1, { id: z.string(), v, note: z.string().optional() }, { key: 'id', writes })
   const put = command({ r }, r.fields, (tx, row) => tx.r.set(row))
   const run = command({ r }, {}, (tx): Any => body(tx))
   let body: (tx: Any) => unknown
@@ -74,13 +76,15 @@ t.test("a row holds what zod's parse returns", async () => {
     [z.lazy(() => z.string()), 'lazy'],
   ]
   for (const [schema, input] of cases) {
-    const { leader, run } = holding(schema)
-    const expected = schema.parse(input)
-    leader.run('put', { id: 'a', v: input })
-    run((tx) => tx.r.set({ id: 'b', v: input }))
-    for (const { v } of leader.engine.imageOf(reloaded(leader.engine, leader.state)).r)
-      assert.deepEqual(v, expected)
-    assert.equal(leader.image.r.size, 2)
+    for (const writes of hasTransforms(schema) ? (['output'] as const) : (['output', undefined] as const)) {
+      const { leader, run } = holding(schema, writes)
+      const expected = schema.parse(input)
+      leader.run('put', { id: 'a', v: input })
+      run((tx) => tx.r.set({ id: 'b', v: writes ? asInput(input) : input }))
+      for (const { v } of leader.engine.imageOf(reloaded(leader.engine, leader.state)).r)
+        assert.deepEqual(v, expected)
+      assert.equal(leader.image.r.size, 2)
+    }
   }
 })
 
@@ -123,7 +127,10 @@ t.test('a default that only looks constant is still evaluated for each write', a
 
 t.test('a transform runs once for a value: not on replay, nor when another field changes', async (t) => {
   let calls = 0
-  const rows = holding(z.number().transform((n) => (calls++, n * 2)))
+  const rows = holding(
+    z.number().transform((n) => (calls++, n * 2)),
+    'output',
+  )
   rows.leader.run('put', { id: 'a', v: 1 })
   rows.run((tx) => tx.r.patch('a', { note: 'patched' }))
   rows.run((tx) => void (tx.r.edit('a').note = 'edited'))
@@ -135,7 +142,7 @@ t.test('a transform runs once for a value: not on replay, nor when another field
     batches.reduce((state, batch) => engine.fold(state, batch.records, batch), engine.empty),
   )
   t.same([rows.v, calls], [2, 1])
-  rows.run((tx) => tx.r.patch('a', { v: 2 }))
+  rows.run((tx) => tx.r.patch('a', { v: asInput(2) }))
   t.equal(rows.v, 4, 'a new input is transformed even if it equals the stored output')
 })
 
@@ -151,11 +158,15 @@ t.test("an input is transformed on the leader, once for all of a command's steps
 
 t.test('rows nested in an input, and values, are transformed once', async (t) => {
   const double = z.number().transform((n) => n * 2)
-  const r = table(1, { id: z.string().transform((id) => id.toLowerCase()), n: double }, { key: 'id' })
-  const total = value(2, double, 1)
+  const r = table(
+    1,
+    { id: z.string().transform((id) => id.toLowerCase()), n: double },
+    { key: 'id', writes: 'output' },
+  )
+  const total = value(2, double, 1, { writes: 'output' })
   const putAll = command({ r, total }, { rows: z.array(z.object(r.fields)) }, (tx, { rows }) => {
     for (const row of rows) tx.r.set(row)
-    tx.total.set(5)
+    tx.total.set(asInput(5))
   })
   const world = given({ r, total, putAll }, [{ type: 'r', set: { id: 'given', n: 3 } }])
   const { image } = world.when.putAll({ rows: [{ id: 'A', n: 1 }] })
@@ -168,8 +179,8 @@ t.test("an event's changes store values as they are, and cannot compute a defaul
     n: z.number().transform((n) => n * 2),
     at: z.date().default(() => new Date()),
   }
-  const r = table(1, fields, { key: 'id' })
-  const Added = event(2, fields).changes({ r }, (tx, row) => tx.r.set(row))
+  const r = table(1, fields, { key: 'id', writes: 'output' })
+  const Added = event(2, fields, { writes: 'output' }).changes({ r }, (tx, row) => tx.r.set(row))
   const Lazy = event(3, {}).changes({ r }, (tx) => tx.r.set({ id: 'a', n: 1 }))
   const add = command({ Added }, fields, (tx, row) => tx.Added(row))
   const definition = { r, Added, Lazy, add, lazy: command({ Lazy }, {}, (tx) => tx.Lazy({})) }
@@ -202,11 +213,11 @@ t.test('unknown keys and unstorable outputs are rejected with their path', async
     [z.coerce.string(), undefined, 'r.v: it is missing'],
     [z.string().refine(async () => true), 'x', 'r.v: refinements and transforms must be synchronous'],
   ]
-  for (const [schema, v, message] of cases)
-    t.throws(() => holding(schema).run((tx) => tx.r.set({ id: 'a', v })), {
-      code: 'STORE_RECORD_INVALID',
-      message,
-    })
+  for (const [schema, v, message] of cases) {
+    const rows = holding(schema, hasTransforms(schema) ? 'output' : undefined)
+    const row = { id: 'a', v: hasTransforms(schema) ? asInput(v) : v }
+    t.throws(() => rows.run((tx) => tx.r.set(row)), { code: 'STORE_RECORD_INVALID', message })
+  }
 })
 
 t.test('z.object() can be the fields of a table, an event and an input, with its refinements', async (t) => {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { errorCode } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
@@ -27,8 +26,7 @@ const writes: Readonly<Record<string, (tx: Any, next: (value: unknown) => unknow
   event: (tx, next) => tx.Copied({ id: 'k', v: next(tx.r.get('k').v) }) ?? 'copies',
 }
 
-t.test("a generated edit stores the model's value, or is refused", async (t) => {
-  let refused = 0
+t.test("a generated edit stores the model's value", async () => {
   for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
     const generator = new EditGenerator(seededRandom(seed))
     const kind = generator.kind()
@@ -36,23 +34,16 @@ t.test("a generated edit stores the model's value, or is refused", async (t) => 
     const { build, expected } = generator.edit(kind, stored)
     const [name, write] = generator.pick(Object.entries(writes))
     const fields = () => ({ id: z.string(), v: schemaOf(kind) })
-    const [r, copies] = [table(1, fields(), { key: 'id' }), table(2, fields(), { key: 'id' })]
-    const Copied = event(3, fields()).changes({ copies }, (tx, row) => tx.copies.set(row))
+    const [r, copies] = [
+      table(1, fields(), { key: 'id', writes: 'output' }),
+      table(2, fields(), { key: 'id', writes: 'output' }),
+    ]
+    const Copied = event(3, fields(), { writes: 'output' }).changes({ copies }, (tx, row) =>
+      tx.copies.set(row),
+    )
     const run = command({ r, copies, Copied }, inputFields, (tx, input) => write(tx, (v) => build(v, input)))
     const world: Any = given({ r, copies, Copied, run }, [{ type: 'r', set: { id: 'k', v: stored } }])
-    try {
-      const { image, answer } = world.when.run(generator.input)
-      assert.deepEqual(image[answer].get('k').v, expected)
-    } catch (error) {
-      if (
-        errorCode(error) === 'STORE_RECORD_INVALID' &&
-        /^\w+\.v\S*: cannot tell/.test((error as Error).message)
-      )
-        refused += 1
-      else
-        throw new Error(`seed ${seed}, ${name}, ${JSON.stringify(kind)}: ${String(error)}`, { cause: error })
-    }
+    const { image, answer } = world.when.run(generator.input)
+    assert.deepEqual(image[answer].get('k').v, expected, `seed ${seed}, ${name}, ${JSON.stringify(kind)}`)
   }
-  t.comment(`${refused} of ${runs} edits were refused (${((100 * refused) / runs).toFixed(1)}%)`)
-  t.ok(refused < runs / 4)
 })

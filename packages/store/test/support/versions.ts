@@ -20,7 +20,11 @@ import { SharedTable } from './shared-table.ts'
 /** A table `r` with a string key `id` and these other fields. */
 export function version(
   fields: Readonly<Record<string, z.ZodType>>,
-  options: { readonly migrations?: readonly Migration[]; readonly unique?: readonly Any[] } = {},
+  options: {
+    readonly migrations?: readonly Migration[]
+    readonly unique?: readonly Any[]
+    readonly writes?: 'output'
+  } = {},
 ) {
   const r = table(1, { id: z.string(), ...fields }, { key: 'id', ...options })
   // Typed as anything, since each version has other rows.

@@ -2,7 +2,7 @@ import { isInstance } from '@quorate/base'
 import { type Replicated, writeReplicated } from '../../node/replica/snapshot.ts'
 import type { Store } from '../../assembly/store.ts'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
-import { type Engine, engineOf } from '../../state-machine/engine.ts'
+import { type Engine, passiveEngineOf } from '../../state-machine/engine.ts'
 import { nodeOf } from '../node-of.ts'
 import { recordsInSnapshot } from '../offline/snapshot-records.ts'
 import { type BackupDestination, type BackupSource, resolved, writeDestination } from './backup-io.ts'
@@ -49,7 +49,7 @@ export async function exportBackup<D extends Definition>(
   to: BackupDestination,
   { signal }: { readonly signal?: AbortSignal } = {},
 ): Promise<ExportInfo> {
-  const engine = engineOf<D>(definition)
+  const engine = passiveEngineOf<D>(definition)
   from = resolved(from)
   return writeLines(engine, async () => (await readBackup(engine, from, signal)).replicated, to, signal)
 }

@@ -6,7 +6,7 @@ import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { differences, reconcile } from '../../schema/evolution/outline-changes.ts'
-import { engineOf } from '../../state-machine/engine.ts'
+import { passiveEngineOf } from '../../state-machine/engine.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { temporaryTables } from '../open/temporary-tables.ts'
 import { type BackupInfo, type BackupPart, decodeBackup, invalid } from './backup-format.ts'
@@ -36,7 +36,7 @@ export async function verifyBackup<D extends Definition>(
   from: BackupSource,
   { definition, signal }: VerifyOptions<D> = {},
 ): Promise<BackupInfo> {
-  if (definition !== undefined) return (await readBackup(engineOf<D>(definition), from, signal)).info
+  if (definition !== undefined) return (await readBackup(passiveEngineOf<D>(definition), from, signal)).info
   return verified(readSource(resolved(from), signal), () => undefined)
 }
 

@@ -11,7 +11,7 @@ import { ClientChanges } from '../../features/changes/client/client-changes.ts'
 import { Consumers } from '../../features/consumers/client/consumers.ts'
 import { type BackpressureLimits, backpressureLimits } from '../../protocol/backpressure-limits.ts'
 import type { Complete, Definition, Entity } from '../../schema/definition/parts.ts'
-import { engineOf } from '../../state-machine/engine.ts'
+import { passiveEngineOf } from '../../state-machine/engine.ts'
 import { clientEvents } from './client-events.ts'
 import { clientMembers } from './client-members.ts'
 import { type ClientOptions, parseClientOptions } from './client-options.ts'
@@ -56,7 +56,7 @@ export function connectWithLimits<D extends Definition>(
   const { clock, random, logger, commandTimeoutMs: timeoutMs, clusterId, credentials } = given
   const transport = given.transport ?? tcp({ clock, logger })
   const peers = Object.values(given.peers)
-  const engine = engineOf<D>(definition)
+  const engine = passiveEngineOf<D>(definition)
   const closing = new AbortController()
   const closed = closing.signal
   const pauses = closingClock(clock, closed)

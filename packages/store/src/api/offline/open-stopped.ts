@@ -3,7 +3,7 @@ import { basename, resolve } from 'node:path'
 import { closers, errorCode } from '@quorate/base'
 import { openLog, openSnapshots } from '@quorate/log'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
-import { type Engine, engineOf } from '../../state-machine/engine.ts'
+import { type Engine, passiveEngineOf } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import { warnIfPartlyLoaded } from '../open/first-load.ts'
 import { layoutOf, maxSnapshotBytes } from '../open/identity.ts'
@@ -21,7 +21,7 @@ export async function openStopped<D extends Definition>(
   definition: D & Complete<D>,
   { path }: { readonly path: string },
 ): Promise<StoppedStore<D>> {
-  return await openStoppedFiles(engineOf<D>(definition), path)
+  return await openStoppedFiles(passiveEngineOf<D>(definition), path)
 }
 
 /** See {@link openStopped}. */

@@ -91,7 +91,7 @@ export function table<
      * @default 'memory'
      */
     readonly storage?: 'memory' | 'disk' | undefined
-    /** With `'output'`, writes take zod's output types, and only `asInput` runs a transform. Set it if a field has one. */
+    /** With `'output'`, writes take zod's output types, and only `asInput` runs a transform. Required if a field has one. */
     readonly writes?: Writes
   },
 ): Table<F, K, Id, Own, Index | Unique> & Writing<Writes> {

@@ -24,15 +24,15 @@ export class Marked {
  *
  *     await store.execute.put({ id, price: asStored(item.price) })
  *
- * The result has the type that its place expects. A leader of release 0.4 or earlier fails the call with STORE_UPGRADE_PENDING.
+ * The result has the type that its place expects.
  */
 export function asStored<T, Expected = T>(value: T): Expected {
   return new Marked(value, 'stored') as Expected
 }
 
 /**
- * Says that `value`, in a write to a part with `writes: 'output'`, is input, so that the transforms run on it. It wraps a field
- * that has a transform, a part of such a field, or the whole row.
+ * Says that `value`, in a write to a part with `writes: 'output'` or in a call of another command, is input, so that the transforms
+ * run on it. It wraps a field that has a transform, a part of such a field, or the whole row or input.
  *
  *     tx.items.patch(id, { price: asInput(9.99) })
  *

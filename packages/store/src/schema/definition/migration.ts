@@ -27,8 +27,9 @@ export interface Migration extends Declared {
  * `down` is the inverse of `up`. With it, the table accepts writes during the rolling upgrade too, and stores them in the previous
  * version. A row that `down` and then `up` would change is refused with STORE_UPGRADE_PENDING until the migration begins.
  *
- * With `{ writes: 'output' }` as the last argument, both functions return stored values, and only `asInput` runs a transform. A
- * migration does not inherit that option from its table. docs/reference/migrations.md has the details.
+ * With `{ writes: 'output' }` as the last argument, both functions return stored values, and only `asInput` runs a transform. That is
+ * required if the rows that they return have a transform, and a migration does not inherit it from its table.
+ * docs/reference/migrations.md has the details.
  */
 export function migration<F extends Fields>(
   from: FieldsOrObject<F>,
