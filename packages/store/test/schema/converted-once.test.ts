@@ -56,7 +56,7 @@ t.test('stored rows and parsed input are plain data, which can be written as JSO
   const Logged = event(2, { what: z.json().catch('lost') })
   const log = command({ items, Logged }, line, (tx, input) => {
     tx.Logged({ what: { ...input } })
-    tx.Logged({ what: { ...tx.items.get(1) } as Any })
+    tx.Logged({ what: { ...tx.items.get(1) } })
     return isDeepStrictEqual(tx.items.get(1), stored)
   })
   const result = given({ items, Logged, log }, records).when.log({ sku: 'a', price: 1 })
