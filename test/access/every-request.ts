@@ -54,8 +54,8 @@ export async function sendEveryRequest(
     )
     ;(outcomes[outcome] ??= []).push(name)
   }
-  const send = (message: Uint8Array) =>
-    client.request(executeApi, { clusterId: Buffer.from('store'), message })
+  const send = async (message: Uint8Array) =>
+    (await client.request(executeApi, { clusterId: Buffer.from('store'), message })).message
   const call = async (message: Uint8Array) => decodeReplies(await send(message))[0]
   const read = async (command: string, input: Uint8Array): Promise<Any> =>
     decodeRead(await send(encodeRead({ command, input })))

@@ -162,7 +162,7 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
   }
 
   async #checkDueTime(task: string, dueAt: number): Promise<void> {
-    // The claim reports a missing leader, and a leader of an older release does not have this command.
+    // The claim reports a missing leader, and an authorization may deny this command.
     const leaderMs = await this.#options.store.attempt.leaderTime({}).catch(() => Infinity)
     const aheadMs = dueAt - leaderMs
     if (aheadMs <= maxClockLeadMs) return

@@ -99,7 +99,7 @@ export type Statements = Readonly<
 export function statementsFor({ log, snapshots, oid }: Tables, hasTimeline: boolean): Statements {
   const current = `(select ${hasTimeline ? timeline : '0::bigint'})`
   const timelines = ` ${current} as timeline, (select id from ${log} where ${timelineRow}) as accepted,`
-  // A session may have prepared the statements of an earlier release.
+  // A session may have prepared the statements of another release.
   const suffix = `${hasTimeline ? 'timeline' : 'plain'}-${oid}`
   return {
     createLog: {

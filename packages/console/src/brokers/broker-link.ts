@@ -36,10 +36,7 @@ export class BrokerLink {
       const code = errorCode(cause)
       if (code === undefined || cause instanceof ConsoleError) throw cause
       // The broker's own message could name a resource that the viewer may not see.
-      const what =
-        code === 'RPC_UNKNOWN_API'
-          ? 'has no "kafka" section, or runs an older release'
-          : `is unavailable (${code})`
+      const what = code === 'RPC_UNKNOWN_API' ? 'has no "kafka" section' : `is unavailable (${code})`
       throw new ConsoleError('CONSOLE_UNAVAILABLE', `Broker ${brokerId} ${what}.`, { cause })
     }
   }

@@ -22,7 +22,10 @@ import { requiredPermissions } from '../../../store/src/protocol/messages/requir
 import { StateAudit } from '../../../store/src/node/audit/state-audit.ts'
 import { decodeReplies, encodeRequests } from '../../../store/src/protocol/messages/command-messages.ts'
 import { encodeLeaderQuestion } from '../../../store/src/protocol/messages/leader-message.ts'
-import { encodeStatusQuestion } from '../../../store/src/protocol/messages/status-message.ts'
+import {
+  encodeStatusQuestion,
+  encodeWatchQuestion,
+} from '../../../store/src/protocol/messages/status-message.ts'
 import { encodeViewQuestion } from '../../../store/src/protocol/messages/view-message.ts'
 import { engineOf } from '../../../store/src/state-machine/engine.ts'
 import {
@@ -88,7 +91,7 @@ const askStore =
     refusalOf(async () => {
       const request = message(sender)
       const delivery = { clusterId: Buffer.from(sender.clusterId), message: request }
-      const answer = await client.request(executeApi, delivery)
+      const { message: answer } = await client.request(executeApi, delivery)
       const [reply] = (request[0] ?? 0) < 0x80 ? decodeReplies(answer) : []
       return { error: reply?.kind === 'failed' ? reply.code : reply?.kind }
     })
@@ -131,8 +134,8 @@ const place = { id: 2, address: 'elsewhere' }
 const messages: Readonly<Record<string, Uint8Array>> = {
   'find the leader': encodeLeaderQuestion(),
   'describe a node': encodeViewQuestion(),
-  'read the status of a node': encodeStatusQuestion('status'),
-  "read a node's readiness": encodeStatusQuestion('readiness'),
+  'read the status of a node': encodeStatusQuestion(),
+  "read a node's readiness": encodeWatchQuestion(),
   'compare state hashes': new StateAudit(2).report(),
   'list the members': about({ do: 'list' }),
   'join as a voter': about({ do: 'join', directoryId: 'disk', ...place }),

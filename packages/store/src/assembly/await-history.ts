@@ -13,23 +13,25 @@ export interface HistorySource {
 
 const lacksEvents = 'has the rows but no events, because the permanent history is not on yet'
 
-/** Waiting does not end these, and such a store must still be backed up and moved. A leader of release 0.3 does not know the request. */
+/** Waiting does not end these, and such a store must still be backed up and moved. */
 const lasting: ReadonlySet<string | undefined> = new Set([
-  'STORE_COMMAND_UNKNOWN',
   'STORE_DISK_FULL',
   'STORE_HISTORY_UNSUPPORTED',
   'STORE_MOVED',
-  'STORE_UPGRADE_PENDING',
 ])
 
 /** With these, the request has got no response from a leader. */
-const unanswered: ReadonlySet<string | undefined> = new Set(['STORE_NO_LEADER', 'STORE_OVERLOADED'])
+const unanswered: ReadonlySet<string | undefined> = new Set([
+  'STORE_NO_LEADER',
+  'STORE_OVERLOADED',
+  'STORE_UPGRADE_PENDING',
+])
 
 /**
  * Waits for a permanent history that is requested and has not begun. The leader acknowledges events meanwhile, and a copy without the
  * history would lack them. It warns instead if the history cannot begin, or if no leader says whether it is requested.
  *
- * @throws STORE_NO_LEADER, STORE_CLOSED, STORE_FAILED, the signal's reason
+ * @throws STORE_NO_LEADER, STORE_UPGRADE_PENDING, STORE_CLOSED, STORE_FAILED, the signal's reason
  */
 export async function awaitRequestedHistory(
   node: HistorySource,
@@ -45,7 +47,7 @@ export async function awaitRequestedHistory(
     signal?.throwIfAborted()
     const code = errorCode(error)
     // Without the option, the usual response is that no member has it.
-    if (!wantsHistory && code !== 'STORE_UPGRADE_PENDING') {
+    if (!wantsHistory) {
       const message = `${copy} has the rows but no events, and no leader has said whether another member has requested a permanent history`
       if (unanswered.has(code)) node.parts.logger.warn({ code }, message)
       return

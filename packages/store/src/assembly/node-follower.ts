@@ -66,7 +66,6 @@ export function followerOf(parts: FollowingParts): Follower {
     },
     retainFrom: () => history.retainFrom(),
     pendingPurge: () => replica.purge?.next?.position,
-    excludesOlderReleases: () => replica.history?.generations !== undefined,
     hasMoved: () => replica.folded.last.id === finalBatch,
     shouldLead,
     canSnapshot: () => replica.canSnapshot,

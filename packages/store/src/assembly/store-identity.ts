@@ -14,7 +14,7 @@ export const identityKey: unique symbol = Symbol.for('quorate.identity')
 export interface StoreIdentity {
   /** By this node's state, so take a barrier first. A store has no id until `assign`. */
   current(): string | undefined
-  /** Resolves with the id once it is committed, or with `undefined` if the leader cannot assign one. */
+  /** Resolves with the id once it is committed, or with `undefined` if the application's authorization denies that. */
   assign(): Promise<string | undefined>
 }
 
@@ -23,12 +23,6 @@ interface IdentifiedNode {
   readonly commands: Pick<Caller, 'call'>
   replicated(): { readonly state: State }
 }
-
-/** A leader of release 0.11 lacks the command, and an application's authorization may deny it. */
-const ofEarlierLeader: ReadonlySet<string | undefined> = new Set([
-  'STORE_UPGRADE_PENDING',
-  'STORE_NOT_AUTHORIZED',
-])
 
 export function storeIdentity(node: IdentifiedNode): StoreIdentity {
   return {
@@ -39,7 +33,7 @@ export function storeIdentity(node: IdentifiedNode): StoreIdentity {
       try {
         return await node.commands.call(idCommand, input, (answer) => engine.decodeAnswer(answer) as string)
       } catch (error) {
-        if (ofEarlierLeader.has(errorCode(error))) return undefined
+        if (errorCode(error) === 'STORE_NOT_AUTHORIZED') return undefined
         throw error
       }
     },

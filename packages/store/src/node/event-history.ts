@@ -359,12 +359,9 @@ export class EventHistory {
     path?: ReturnPath,
   ): Promise<Reply> {
     const request = { ...decodePageRequest(input), isOfSubscription: pace !== undefined, maxBytes }
+    if (request.claim === undefined) throw new RangeError('the request for a page has no claim')
     request.maxBytes = lastPageBytes(request, maxBytes)
-    // A process of an earlier release counts as having the tags of this one.
-    const page = request.claim
-      ? this.#pages.page(request, signal, pace, path)
-      : this.reader.page(request, signal)
-    const answer = await page.then(
+    const answer = await this.#pages.page(request, signal, pace, path).then(
       (found) => encodeFitting(this.#forOtherProcess(found, request), request, maxBytes),
       (error: unknown) => {
         if (error instanceof StoreError) return encodeRejection(error)

@@ -7,7 +7,7 @@ import { StoreError } from '../errors.ts'
  * @throws STORE_NOT_AUTHORIZED if `error` is such a refusal
  */
 export function assertAuthorized(error: unknown): void {
-  if (errorCode(error) === 'RPC_NOT_AUTHORIZED' && !isRelayRefusal(error)) throw notAuthorized(error as Error)
+  if (errorCode(error) === 'RPC_NOT_AUTHORIZED') throw notAuthorized(error as Error)
 }
 
 /** STORE_NOT_AUTHORIZED */
@@ -18,13 +18,9 @@ export function notAuthorized(cause: Error): StoreError {
 /** Part of the protocol: clients recognize this text. */
 export const relayRefusal = 'the leader refuses the node that forwards this request'
 
-/** Whether the node that was asked lacks a right, and not its caller. Release 0.11 reports that as RPC_NOT_AUTHORIZED. */
+/** Whether the node that was asked lacks a right, and not its caller. */
 export function isRelayRefusal(error: unknown): error is Error {
-  const code = errorCode(error)
-  return (
-    (code === 'NODE_NOT_READY' || code === 'RPC_NOT_AUTHORIZED') &&
-    (error as Error).message.includes(relayRefusal)
-  )
+  return errorCode(error) === 'NODE_NOT_READY' && (error as Error).message.includes(relayRefusal)
 }
 
 const accessCodes: ReadonlySet<string | undefined> = new Set([
@@ -39,10 +35,10 @@ export function isAccessRefusal(error: unknown): error is Error {
   return accessCodes.has(errorCode(error))
 }
 
-/** Also true for a listener that hangs up, as it does on a foreign certificate, on plain TCP and when it is full. A proxy without a node does that too. */
+/** Also true for a node of an unsupported release, and for a listener that hangs up, as it does on a foreign certificate, on plain TCP and when it is full. A proxy without a node does that too. */
 export function mayBeRefusal(error: unknown): error is Error {
   const code = errorCode(error)
   if (code === 'TRANSPORT_UNREACHABLE')
     return (error as Error).message.includes('closed the connection immediately')
-  return code === 'TRANSPORT_PROTOCOL' || isAccessRefusal(error)
+  return code === 'TRANSPORT_PROTOCOL' || code === 'RPC_UNSUPPORTED_VERSION' || isAccessRefusal(error)
 }

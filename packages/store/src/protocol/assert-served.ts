@@ -32,9 +32,8 @@ export function assertNodeRunning(response: Uint8Array): void {
 function nodeFailureIn(response: Uint8Array): StoreError | undefined {
   const slice = decodeSlice(response)
   // A failure is short enough for one slice.
-  if (slice !== undefined && (slice.totalBytes === 0 || slice.bytes.length < slice.totalBytes))
-    return undefined
-  const reply = decodeRead(slice?.bytes ?? response)
+  if (slice.totalBytes === 0 || slice.bytes.length < slice.totalBytes) return undefined
+  const reply = decodeRead(slice.bytes)
   if (reply.kind === 'failed') return endings.has(reply.code) ? errorOf('read', reply) : undefined
   return isNodeFailure(reply.answer) ? rejectionIn(reply.answer) : undefined
 }

@@ -66,7 +66,7 @@ export interface Batch extends BatchHeader {
   /** Commands whose records these are. The leader's own are not among them. */
   readonly answered: readonly Answered[]
   readonly announced: readonly Announcement[]
-  /** Only a store with permanent history writes it. Earlier releases stop at such a batch, and so cannot compact the log. */
+  /** Only a store with permanent history writes it. */
   readonly history?: BatchHistory | undefined
 }
 

@@ -19,7 +19,7 @@ const member = z.object({
   isLeader: z.boolean(),
   /** Records that it lacks. Only the leader knows this, and only of members that fetched in its term. */
   lag: count.optional(),
-  /** Committed records that it has not applied to its image. Only the leader knows, and not of members of release 0.5 or earlier. */
+  /** Committed records that it has not applied to its image. Only the leader knows. */
   applyLag: count.optional(),
   /** Set while it could not serve as the leader, for example because it loads a snapshot. Only the leader knows, and only of the others. */
   isUnfit: z.literal(true).optional(),
@@ -46,7 +46,7 @@ export const quorumView = z.object({
   leaderId: z.int().nonnegative().optional(),
   /** Milliseconds since a leader last responded, which is the age of this view. Absent if none ever has. */
   leaderSilentMs: count.optional(),
-  /** The node's Raft role. This and the three offsets of its Raft log are absent from nodes of release 0.2. */
+  /** The node's Raft role. A backend other than Raft may lack this and the three offsets of the log. */
   role: z.string().optional(),
   highWatermark: count.optional(),
   startOffset: count.optional(),

@@ -8,11 +8,11 @@ export interface MemberStatus {
   readonly isLeader: boolean
   /** The offset of its image. Absent unless it has responded within a second, from the directory with which it is a member. */
   readonly offset?: number
-  /** Its own `ready`, under the same condition. A node of release 0.5 or earlier counts as ready if it knows a leader. */
+  /** Its own `ready`, under the same condition. */
   readonly ready?: boolean
   /**
    * What another member has last said about itself, with up to 20 of its problems, causes first. It is at most a few seconds old. Absent for this
-   * node, for a member that it does not reach, and for one of release 0.6 or earlier.
+   * node, and for a member that it does not reach.
    */
   readonly status?: Omit<StoreStatus, 'members' | 'spareVoters'>
 }
@@ -31,7 +31,7 @@ export interface ArchiveStatus {
 export interface StoreStatus {
   /** On a `log` backend, a random number that lasts until the store is closed; -1 for an observer in memory. */
   readonly nodeId: number
-  /** The version of Quorate that the node runs, such as `0.8.0`. Absent if it runs release 0.7 or earlier. */
+  /** The version of Quorate that the node runs, such as `0.14.0`. */
   readonly release?: string
   /** An observer does not vote with the directory that it runs on. */
   readonly role: 'leader' | 'follower' | 'observer'
@@ -74,12 +74,9 @@ export interface StoreStatus {
 /** What a node tells another for its status. */
 export interface Readiness extends Pick<StoreStatus, 'offset' | 'ready'> {
   readonly directoryId: string
-  /** The voters that have long not responded at their addresses. Release 0.6 knows them only on the leader. */
-  readonly unreachable?: readonly number[] | undefined
-  /** These two are sent from version 2 on. */
   readonly quorumId?: string | undefined
   readonly restoredAt?: number | undefined
-  /** The rest is sent from version 3 on. `VoterState` explains these two. */
+  /** The rest is sent only in version 3. `VoterState` explains these two. */
   readonly isSteady?: boolean | undefined
   readonly doubts?: readonly number[] | undefined
   /** Its own wall clock, even if it knows that to be wrong. */

@@ -2,16 +2,13 @@ import { ByteReader } from '../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import { readPlain, writePlain } from '../schema/codecs/plain-value.ts'
 import type { Machine } from '../state-machine/machine.ts'
-import { consumerCommand } from '../state-machine/system/consumer-command.ts'
 import { type Advance, advanceSchema } from '../state-machine/system/consumer-rows.ts'
 import { consumersCommand } from '../state-machine/system/consumers-command.ts'
 import { importCommand } from '../state-machine/system/import-command.ts'
 import type { CommandRequest } from './reply.ts'
 
-/** The name has a prefix, so that a leader without consumers refuses the command instead of running it without the position. */
-const prefix = `${consumerCommand}.`
-/** For an advance with `needsWrite`. A leader of release 0.5 would ignore the fields that it does not know. */
-const secondPrefix = `${consumersCommand}.`
+/** Begins the name of a command whose input begins with an advance. */
+const prefix = `${consumersCommand}.`
 
 /** The name and the input under which a command commits together with the position of a consumer. */
 export function withAdvance(
@@ -22,7 +19,7 @@ export function withAdvance(
   const out = new ByteWriter(128 + input.length)
   writePlain(out, advance)
   out.raw(input)
-  return [(advance.needsWrite ? secondPrefix : prefix) + command, out.written()]
+  return [prefix + command, out.written()]
 }
 
 /** The request as the leader executes it. @throws Error for a malformed one */
@@ -34,8 +31,8 @@ export function unwrapped(request: CommandRequest, engine: Pick<Machine, 'decode
       ...request,
       timeMs: (engine.decodeInput(request) as Pick<CommandRequest, 'timeMs'> | undefined)?.timeMs,
     }
-  const { length } = [prefix, secondPrefix].find((each) => command.startsWith(each)) ?? ''
-  if (length === 0 || command[length] === '.') return request
+  const { length } = prefix
+  if (!command.startsWith(prefix) || command[length] === '.') return request
   const from = new ByteReader().reset(input)
   const advance = advanceSchema.parse(readPlain(from))
   return { ...request, command: command.slice(length), input: input.subarray(from.at), advance }

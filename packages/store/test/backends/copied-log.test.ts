@@ -55,7 +55,7 @@ t.test('the first command on a copy commits in the copy, and appends nothing to 
 t.test('a copy sends no other request to the original either', async (t) => {
   const { open, original, leader } = await production(t)
   const { ordering } = await open('staging', copyInto(newTable(), original).log())
-  await t.rejects(ordering.ask(leader.ordering.nodeId, encodeStatusQuestion('status')), /another log/)
+  await t.rejects(ordering.ask(leader.ordering.nodeId, encodeStatusQuestion()), /another log/)
 })
 
 t.test('a copy is recognized when the original has another entry in the place of its mark', async (t) => {
@@ -172,7 +172,7 @@ t.test("a mark that waits for callers' transactions is no reason to take over", 
   log.append = async (after, entry) => !isGuestEntryId(entry.id) && append(after, entry)
   const follower = await open('follower', log)
   const caller = await open('caller', { ...original.log(), appendWithin: (_, ...entry) => append(...entry) })
-  const refused = t.rejects(follower.ordering.ask(leader.ordering.nodeId, encodeStatusQuestion('status')))
+  const refused = t.rejects(follower.ordering.ask(leader.ordering.nodeId, encodeStatusQuestion()))
   const { length } = original.entries
   for (let count = 0; count < 10; count++) {
     await caller.within({}).execute.add({ name: 'a' })

@@ -12,12 +12,11 @@ import {
   encodeMarkQuestion,
   encodeMarkVerdict,
 } from '../../src/backends/shared/mark-message.ts'
-import { encodeLeader } from '../../src/protocol/messages/leader-message.ts'
 import { wasNotExecuted } from '../../src/protocol/not-executed.ts'
 
 const guestId = 2 ** 53 - 1
 const empty = { previous: 0, batches: [] }
-const olderResponse = encodeLeader({ term: 1, leaderId: 1, address: 'leader' })
+const unknown = encodeMarkVerdict('unknown')
 
 function proofWith(respond: () => Promise<Uint8Array>) {
   const clock = manualClock()
@@ -38,8 +37,8 @@ function proofWith(respond: () => Promise<Uint8Array>) {
   return { clock, proof, outcome, append }
 }
 
-t.test('a leader of release 0.6 is proven by its first entry after the mark', async (t) => {
-  const { proof, append } = proofWith(async () => olderResponse)
+t.test('a leader that cannot find the mark is proven by its first entry after the mark', async (t) => {
+  const { proof, append } = proofWith(async () => unknown)
   await append(1, 7)
   await append(2, guestId)
   await append(3, guestId - 1)
@@ -48,21 +47,17 @@ t.test('a leader of release 0.6 is proven by its first entry after the mark', as
   t.ok(proof.isProven)
 })
 
-t.test('a silent leader of release 0.6 counts as unreachable after the timeout', async (t) => {
-  const { clock, outcome, append } = proofWith(async () => olderResponse)
+t.test('such a leader without a further entry counts as unreachable after the timeout', async (t) => {
+  const { clock, outcome, append } = proofWith(async () => unknown)
   await append(1, guestId)
   await clock.advance(3_000)
   t.match(await outcome, { code: 'TRANSPORT_UNREACHABLE' })
 })
 
-t.test('only a leader that cannot pause is trusted after displacing five marks', async (t) => {
-  for (const response of [olderResponse, encodeMarkVerdict('unknown')]) {
-    const { proof, append } = proofWith(async () => response)
-    for (let number = 1; number <= 4; number++) await append(number, 7)
-    t.notOk(proof.isProven)
-    await append(5, 7)
-    t.equal(proof.isProven, response === olderResponse)
-  }
+t.test('a leader that keeps displacing the mark is not trusted', async (t) => {
+  const { proof, append } = proofWith(async () => unknown)
+  for (let number = 1; number <= 6; number++) await append(number, 7)
+  t.notOk(proof.isProven)
 })
 
 t.test('a request that waited for a lost question was certainly not executed', async (t) => {
@@ -108,7 +103,7 @@ t.test('the questions about marks have the bytes of their fixtures', async (t) =
 
 t.test('a mark that no request needs never pauses a busy leader, and is given up', async (t) => {
   const asked: Uint8Array[] = []
-  const ask = async (question: Uint8Array) => (asked.push(question), olderResponse)
+  const ask = async (question: Uint8Array) => (asked.push(question), unknown)
   const proof = new LeaderProof({
     clock: manualClock(),
     logger: () => silentLogger,

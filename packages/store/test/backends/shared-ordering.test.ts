@@ -145,9 +145,14 @@ t.test('a request that names no recipient, as clients and older nodes send it, i
     random: reliable,
   })
   for (const clusterId of [unknownCluster, Buffer.from('any name')])
-    t.match(decodeLeader(await client.request(executeApi, { clusterId, message: encodeLeaderQuestion() })), {
-      address: 'one',
-    })
+    t.match(
+      decodeLeader(
+        (await client.request(executeApi, { clusterId, message: encodeLeaderQuestion() })).message,
+      ),
+      {
+        address: 'one',
+      },
+    )
   await client.close()
   await node.close()
 })

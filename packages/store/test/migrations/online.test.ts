@@ -91,7 +91,7 @@ t.test(
   },
 )
 
-t.test('while a member runs an earlier release, the table stays closed during the rewrite', async (t) => {
+t.test('the table stays closed during a rewrite that has begun offline', async (t) => {
   const leader = upgraded(2500, [migration(before, up, down)])
   t.notMatch(Buffer.from(step(leader, false)).toString('hex'), /9401020101$/)
   t.throws(() => run(leader, (tx) => tx.users.delete(1)), pending)

@@ -119,16 +119,13 @@ t.test("a caller's transaction records accepted types, and leaves out one that f
   t.same(warnings, [], 'later writes are quiet')
 })
 
-t.test(
-  'an unchanged definition keeps the record of release 0.10, and a changed one shrinks it',
-  async (t) => {
-    const backup = fileURLToPath(new URL('../fixtures/packed-types-1/blocks.backup', import.meta.url))
-    const definition = holding('event', blocks(3, z.string().nullable()))
-    const same = engineOf(definition)
-    const { memberSchemas } = (await readBackup(same, backup, undefined)).replicated
-    const recorded = same.schema.withProofs(memberSchemas.get(recordedSchemaId)!, new Map())
-    t.equal(same.schema.update(recorded, same.empty, true), undefined)
-    const changed = engineOf({ ...definition, added: event(2, {}) })
-    t.ok(changed.schema.update(recorded, changed.empty, true)!.length < recorded.length)
-  },
-)
+t.test('a leader shrinks the record of release 0.10 once', async (t) => {
+  const backup = fileURLToPath(new URL('../fixtures/packed-types-1/blocks.backup', import.meta.url))
+  const definition = holding('event', blocks(3, z.string().nullable()))
+  const same = engineOf(definition)
+  const { memberSchemas } = (await readBackup(same, backup, undefined)).replicated
+  const recorded = same.schema.withProofs(memberSchemas.get(recordedSchemaId)!, new Map())
+  const shrunk = same.schema.update(recorded, same.empty, true)!
+  t.ok(shrunk.length < recorded.length)
+  t.equal(same.schema.update(shrunk, same.empty, true), undefined)
+})

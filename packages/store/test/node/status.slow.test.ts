@@ -19,7 +19,6 @@ import {
   decodeStatus,
   encodeOriginQuestion,
   encodeReadiness,
-  encodeStatusQuestion,
   encodeWatchQuestion,
 } from '../../src/protocol/messages/status-message.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
@@ -262,28 +261,25 @@ t.test('version 1 of the status keeps its bytes, and passes on what a later rele
     later: {},
     problems: [problem],
   })
-  t.match(decodeReadiness(Buffer.from('{"version":1,"directoryId":"d","offset":3,"ready":true}')), {
-    directoryId: 'd',
-    offset: 3,
-    ready: true,
-  })
   t.throws(() => decodeStatus(Buffer.from(text.replace('"version":1', '"version":2'))))
 })
 
 t.test('a readiness has the version that is asked for', async (t) => {
   const own =
     '{"nodeId":1,"role":"leader","ready":true,"offset":3,"projections":[],"rewriteRemaining":0,"purge":{"stepsRemaining":0},"problems":[]}'
-  const first = '"directoryId":"d","offset":3,"ready":true,"unreachable":[2]'
-  const second = `${first},"quorumId":"q","restoredAt":2`
+  const second = '"directoryId":"d","offset":3,"ready":true,"quorumId":"q","restoredAt":2'
   const third = `${second},"isSteady":true,"doubts":[2],"timeMs":5,"startedMs":4,"status":${own}`
   const readiness = JSON.parse(`{${third}}`)
-  const questions = [encodeStatusQuestion('readiness'), encodeOriginQuestion(), encodeWatchQuestion()]
+  const questions = [encodeOriginQuestion(), encodeWatchQuestion()]
   t.same(
     questions.map((question) => [...question]),
-    [[0x88], [0x88, 2], [0x88, 3]],
+    [
+      [0x88, 2],
+      [0x88, 3],
+    ],
   )
-  for (const [index, fields] of [first, second, third].entries()) {
-    const text = `{"version":${index + 1},${fields}}`
+  for (const [index, fields] of [second, third].entries()) {
+    const text = `{"version":${index + 2},${fields}}`
     t.equal(Buffer.from(encodeReadiness(readiness, questions[index]!)).toString(), text)
     t.same(decodeReadiness(Buffer.from(text)), JSON.parse(text))
   }

@@ -4,13 +4,14 @@ import t, { type Test } from 'tap'
 import { restoreStore } from '../../src/index.ts'
 import { contentsOf, MemoryBucket } from '../support/archiving.ts'
 import { people } from '../support/people.ts'
+import { delayHistory } from '../support/slow-history.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 
-/** The leader of two of three voters waits a quarter of `commandTimeoutMs` for the third before it switches the history on. */
-async function closeAtOnce(t: Test, commandTimeoutMs: number) {
+async function closeAtOnce(t: Test, delayMs: number) {
+  delayHistory(t, delayMs)
   const { open, node, logged } = await threeNodes(t)
   const bucket = new MemoryBucket()
-  const options = { history: 'permanent', archive: { bucket }, commandTimeoutMs }
+  const options = { history: 'permanent', archive: { bucket } }
   await Promise.all([open(1, people, options), open(2, people, options)])
   const leaderId = () => node(1).members.view().leaderId
   await until(() => leaderId() !== undefined)
@@ -25,9 +26,9 @@ async function closeAtOnce(t: Test, commandTimeoutMs: number) {
 }
 
 t.test('a closing leader waits for a requested history, and archives its events', async (t) => {
-  t.same(await closeAtOnce(t, 4_000), { events: 1, rows: 1, warnings: [] })
+  t.same(await closeAtOnce(t, 1_000), { events: 1, rows: 1, warnings: [] })
 })
 
 t.test('it archives the rows with a warning if the history takes too long', async (t) => {
-  t.same(await closeAtOnce(t, 120_000), { events: 0, rows: 1, warnings: ['STORE_ARCHIVE_STALLED'] })
+  t.same(await closeAtOnce(t, 30_000), { events: 0, rows: 1, warnings: ['STORE_ARCHIVE_STALLED'] })
 })

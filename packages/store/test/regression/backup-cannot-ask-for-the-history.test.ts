@@ -3,11 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { backupStore } from '../../src/index.ts'
 import { people } from '../support/people.ts'
+import { delayHistory } from '../support/slow-history.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 
 t.test(
   'a backup by a node without `history` warns if its quorum fails before the history is on',
   async (t) => {
+    delayHistory(t, 5_000)
     const { open, logged } = await threeNodes(t)
     const options = { commandTimeoutMs: 20_000 }
     const [store, other] = await Promise.all([
@@ -17,7 +19,7 @@ t.test(
     await other.members.transferLeadership(2)
     await store.execute.note({ user: 'ann', text: 'first' })
     const backup = backupStore(store, `${t.testdirName}/backup`)
-    // The backup has passed its barrier, and the leader still waits for the third voter.
+    // The backup has passed its barrier, and the leader has yet to switch the history on.
     await sleep(500)
     await other.close()
     await backup

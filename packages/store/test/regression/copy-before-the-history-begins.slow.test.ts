@@ -2,10 +2,10 @@
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { backupStore, moveStore, restoreStore } from '../../src/index.ts'
-import { announceCommand, encodeAnnouncement } from '../../src/protocol/announcements.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { archived, MemoryBucket } from '../support/archiving.ts'
 import { people } from '../support/people.ts'
+import { delayHistory } from '../support/slow-history.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 
 const permanent = { history: 'permanent' } as const
@@ -13,8 +13,9 @@ const textsOf = async (store: Any) =>
   (await Array.fromAsync<Any>(store.events({}))).map(({ data }) => data.text)
 const elected = (store: Any) => until(() => store.members.view().leaderId !== undefined)
 
-/** Two of three voters. Their leader acknowledges an event while it waits 2 s for the third, before it switches the history on. */
-async function newQuorum(t: Test, first: object, second: object = first) {
+/** Two of three voters. Their leader acknowledges an event well before it switches the history on. */
+async function newQuorum(t: Test, first: object, second: object = first, delayMs = 2_000) {
+  delayHistory(t, delayMs)
   const nodes = await threeNodes(t)
   const open = (id: number, options: object) =>
     nodes.open(id, people, { commandTimeoutMs: 8_000, ...options })
@@ -39,48 +40,35 @@ for (const [name, options] of Object.entries({ 'with the option': permanent, 'wi
 t.test('the first point of an archive has the first event of a new quorum', async (t) => {
   const bucket = new MemoryBucket()
   // The history begins after 30 s. Until then, a premature base would be written, and reported even by a follower.
-  const { store, root } = await newQuorum(t, { ...permanent, archive: { bucket }, commandTimeoutMs: 120_000 })
+  const { store, root } = await newQuorum(
+    t,
+    { ...permanent, archive: { bucket }, commandTimeoutMs: 120_000 },
+    undefined,
+    30_000,
+  )
   const offset = await archived(store)
   await using restored = await restoreStore(people, { bucket, until: offset }, { path: `${root}/restored` })
   t.same(await textsOf(restored), ['first'])
 })
 
-t.test('a store whose history an older member blocks is backed up and moved, with a warning', async (t) => {
-  const { open, logged } = await threeNodes(t)
-  const root = `${t.testdirName}/copies`
-  const [first] = await Promise.all([open(1, people), open(2, people)])
-  await elected(first)
-  await first.commands.call(
-    announceCommand,
-    encodeAnnouncement({ nodeId: 3, outline: '{}' }),
-    () => undefined,
-  )
-  const store = await open(2, people, permanent)
-  await until(() =>
-    store.execute.describe({ user: 'ann', text: 'row' }).then(
-      () => true,
-      () => false,
-    ),
-  )
+t.test('a backup with allowStale does not wait for the history, and warns', async (t) => {
+  const { store, logged, root } = await newQuorum(t, permanent)
   await backupStore(store, `${root}.backup`, { allowStale: true })
-  await backupStore(store, `${root}.backup`)
-  await using moved: Any = await moveStore(store, { path: `${root}/moved` })
-  t.equal(moved.image.profiles.size, 1)
   t.match(
     logged.filter(({ message }) => message.includes('no events')),
-    [
-      { code: 'STORE_HISTORY_DISABLED', message: /^the backup .*allowStale/ },
-      { code: 'STORE_UPGRADE_PENDING', message: /^the backup .*node 3/ },
-      { code: 'STORE_UPGRADE_PENDING', message: /^the moved store .*node 3/ },
-    ],
+    [{ code: 'STORE_HISTORY_DISABLED', message: /^the backup .*allowStale/ }],
   )
 })
 
 t.test(
   'a backup and a move of a quorum that wants no history neither wait for it nor switch it on',
   async (t) => {
-    // A wait for the absent voter would take a quarter of this.
-    const { store, node, logged, root } = await newQuorum(t, { commandTimeoutMs: 3_600_000 })
+    const { store, node, logged, root } = await newQuorum(
+      t,
+      { commandTimeoutMs: 3_600_000 },
+      undefined,
+      900_000,
+    )
     for (const id of [1, 2]) await backupStore(node(id), `${root}.backup`)
     await using moved: Any = await moveStore(store, { path: `${root}/moved` })
     t.same(

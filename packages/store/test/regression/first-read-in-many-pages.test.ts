@@ -23,7 +23,12 @@ t.test(
       }
       const { read } = new Transfer({ ask, clock: manualClock(), logger: silentLogger, timeoutMs: 4_000 })
       const range = { after: 0, until: Infinity, limit: Infinity, waitMs: 0, isLinearizable: true }
-      const { entries } = await remotePage(read, { ...range, query: [{ tags: [], typeIds: [] }] }, undefined)
+      const claim = { taggers: new Map(), generation: 0, compared: 0 }
+      const { entries } = await remotePage(
+        read,
+        { ...range, claim, query: [{ tags: [], typeIds: [] }] },
+        undefined,
+      )
       return { events: entries.length, requests }
     }
     await store.execute.say({ count: 20, bytes: 5_000 })
@@ -32,6 +37,17 @@ t.test(
     t.same(await firstPage(), { events: 3, requests: 1 })
   },
 )
+
+t.test('a request without a claim is refused, and does not harm the index', async (t) => {
+  await using store = await openStore(sizable, { path: t.testdir(), history: 'permanent' })
+  await store.execute.say({ count: 1, bytes: 1 })
+  const request = { query: [{ tags: [], typeIds: [] }], after: 0, until: Infinity, limit: 1, waitMs: 0 }
+  await t.rejects(
+    remotePage((message) => (store as Any).answer(message), request, undefined),
+    /has no claim/,
+  )
+  t.same((await store.status()).problems, [])
+})
 
 t.test('the slices of a read fit frames of 64 KiB', async (t) => {
   const network = memoryNetwork({ maxFrameBytes: 65_536 })

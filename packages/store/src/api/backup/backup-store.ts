@@ -32,8 +32,7 @@ export interface BackupOptions {
  * no members. An erasure during the backup may move the offset past the erasing command. Above 16 MiB, the events first go into a temporary
  * file: beside the backup, or for a stream in the system's temporary directory. Without room for that file, only such an erasure fails the backup.
  *
- * It waits for a permanent history that is requested and not on yet. If an older member blocks that, the backup has no events, and the
- * node warns with STORE_UPGRADE_PENDING. With `allowStale` it does not wait, and warns with STORE_HISTORY_DISABLED.
+ * It waits for a permanent history that is requested and not on yet. With `allowStale` it does not wait, and warns with STORE_HISTORY_DISABLED.
  *
  *     const { offset, bytes } = await backupStore(store, './flags.backup')
  *

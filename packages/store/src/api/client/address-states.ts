@@ -18,7 +18,7 @@ export type AddressState = 'unknown' | 'own' | 'foreign'
 const transitions = {
   /** The node has served a request that named the store. That request may be older than the response that made it foreign. */
   accepted: { unknown: 'own' },
-  /** The node has named the client's store, or is of a release that names none. */
+  /** The node has named the client's store, or has a log backend that names none. */
   identified: { unknown: 'own', foreign: 'own' },
   /** The node has yet to join a quorum. */
   unjoined: { foreign: 'unknown' },

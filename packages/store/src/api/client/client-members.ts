@@ -1,6 +1,6 @@
 import { type Clock, errorCode } from '@quorate/base'
 import type { Address } from '@quorate/transport'
-import { exchange, removeVoter, requestFromLeader } from '../../backends/members/leader-request.ts'
+import { exchange, requestFromLeader } from '../../backends/members/leader-request.ts'
 import { isRelayRefusal, notAuthorized } from '../../protocol/assert-authorized.ts'
 import type { Members } from '../../protocol/members.ts'
 import type { Member } from '../../protocol/quorum-view.ts'
@@ -57,7 +57,8 @@ export function clientMembers(options: ClientMembersOptions): ClientMembers {
   return {
     list: async () => (await asked({ do: 'list' })) as readonly Member[],
     add: async (id, address) => void (await asked({ do: 'add', id, address })),
-    remove: (id, { force } = {}) => removeVoter(asked, id, force),
+    remove: async (id, { force } = {}) =>
+      void (await asked({ do: 'remove', id, ...(force === true && { force }) })),
     transferLeadership: async (to) =>
       (await asked({ do: 'transfer', ...(to === undefined ? {} : { to }) })) as number,
   }

@@ -5,10 +5,10 @@ import { Transfer, type TransferOptions } from '../../client/events/transfer.ts'
 import { StoreError } from '../../errors.ts'
 import { remoteSurvey, type Survey } from '../../features/consumers/consumer-reads.ts'
 import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
+import { decodeStatus, encodeStatusQuestion } from '../../protocol/messages/status-message.ts'
 import { decodeView, encodeViewQuestion } from '../../protocol/messages/view-message.ts'
 import { errorOf } from '../../protocol/reply.ts'
 import type { KnownNodes } from './known-nodes.ts'
-import { statusOf } from './status-of.ts'
 import { SteadyNode } from './steady-node.ts'
 import type { StoreClient } from './store-client.ts'
 
@@ -47,7 +47,7 @@ export function clientReads(
     reader: readerOn((message) => nodes.reads.read(steady, message)),
     survey: remoteSurvey(readerOn(surveys.once).call),
     view: ofOneNode('view', async (node) => decodeView(await node.ask(encodeViewQuestion()))),
-    status: ofOneNode('status', statusOf),
+    status: ofOneNode('status', async (node) => decodeStatus(await node.ask(encodeStatusQuestion()))),
   }
 }
 

@@ -24,11 +24,10 @@ export interface KnownNodesOptions {
 }
 
 /**
- * The least milliseconds between two questions for the voters. A client asks when a response has a new tag of the voters. A node of
- * an earlier release sends no tag, so any of its responses may follow a change.
+ * The least milliseconds between two questions for the voters. A client asks when a response has a new tag of the voters.
  */
 const refreshMs = 100
-/** The same after a response without voters: from a client listener, a shared log or an earlier release. */
+/** The same after a response without voters: from a client listener or a shared log. */
 const unlistedRefreshMs = 10_000
 /** Milliseconds after its last response for which a learned address is taken to have the same node. */
 const trustMs = 1_000
@@ -41,8 +40,8 @@ const surveyTimeoutMs = 2_000
  * The nodes that a client tries: its peers, and the voters that it has learned from them. Learning needs no permission.
  *
  * An address may be given to a node of another store with the same cluster id. So the first requests on each connection name the
- * store. If the node refuses them, the client asks for its store. A node of an earlier release cannot refuse, and is asked only in the
- * background, because a distant client's command could time out during a further round trip.
+ * store. If the node refuses them, the client asks for its store. Asking first would cost a round trip, in which a distant client's
+ * command could time out.
  */
 export class KnownNodes {
   /** The peers, and then the learned voters, the most recently listed first. It changes in place. */

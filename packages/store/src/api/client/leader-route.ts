@@ -12,6 +12,7 @@ import type { KnownNodes } from './known-nodes.ts'
 import { LeaderFinder } from './leader-finder.ts'
 import { repeat } from './repeat.ts'
 import { mayBeRefusal } from '../../protocol/assert-authorized.ts'
+import { isOlderRelease } from '../../protocol/older-release.ts'
 
 /** Dependencies of a {@link LeaderRoute}. */
 export interface LeaderRouteOptions {
@@ -38,6 +39,10 @@ export class LeaderRoute {
   #failure: { readonly address: Address; readonly error: Error } | undefined
   /** The requests that wait for the leader, beside commands. */
   #waiting = 0
+  /** The nodes that have run a release before 0.13 at their last question for the leader. */
+  readonly #olderPlaces = new Set<Address>()
+  /** The last leader at whose address such a release has responded, and whether the calls have failed for it. */
+  #older: { readonly leader: KnownLeader | undefined; readonly isFinal: boolean } | undefined
 
   constructor(options: LeaderRouteOptions) {
     const { nodes, clock, random, timeoutMs, maxFrameBytes, limits } = options
@@ -48,7 +53,7 @@ export class LeaderRoute {
       clock,
       isNeeded: () => !this.#caller.isIdle || this.#waiting > 0,
       isUnlisted: nodes.isUnlisted,
-      ask: (address) => this.#noted(address, nodes.leaderAt(address)),
+      ask: (address) => this.#leaderAt(address),
       onFound: (...found) => this.#found(...found),
     })
     this.#forwarder = new Forwarder(
@@ -157,10 +162,39 @@ export class LeaderRoute {
       },
       reject: (error) => {
         this.#lose(addressed, request.term)
-        recipient.reject(error)
+        recipient.reject(isOlderRelease(error) ? this.#ofOlderLeader(addressed, error) : error)
       },
       renew: (isDeferred) => recipient.renew?.(isDeferred),
     })
+  }
+
+  /** The node may no longer lead, so a call fails only after a new search has named it again. */
+  #ofOlderLeader(addressed: KnownLeader | undefined, cause: Error): Error {
+    let older = this.#older
+    if (older === undefined || older.leader !== addressed)
+      older = this.#older = {
+        leader: addressed,
+        isFinal: older?.isFinal === false && older.leader?.term === addressed?.term,
+      }
+    return older.isFinal ? cause : new TransportError('TRANSPORT_UNREACHABLE', cause.message, { cause })
+  }
+
+  async #leaderAt(address: Address): Promise<KnownLeader | undefined> {
+    const { nodes } = this.#options
+    this.#olderPlaces.delete(address)
+    try {
+      const leader = await this.#noted(address, nodes.leaderAt(address))
+      this.#olderPlaces.clear()
+      return leader
+    } catch (error) {
+      if (!isOlderRelease(error)) throw error
+      this.#olderPlaces.add(address)
+      if (this.#leader === undefined && nodes.places.every((place) => this.#olderPlaces.has(place))) {
+        this.#olderPlaces.clear()
+        this.#caller.refuse(error)
+      }
+      throw error
+    }
   }
 
   async #ask(leaderId: number, bundle: Uint8Array): Promise<Uint8Array> {

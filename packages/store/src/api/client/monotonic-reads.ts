@@ -55,7 +55,7 @@ export class MonotonicReads {
   }
 }
 
-/** A failure from release 0.9 or earlier has none. @throws RangeError if the node cannot authorize the read yet */
+/** A failure that does not depend on the state has none. @throws RangeError if the node cannot authorize the read yet */
 function offsetOf(response: Uint8Array): number | undefined {
   return decodeRead(response).offset
 }

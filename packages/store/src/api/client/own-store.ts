@@ -37,30 +37,29 @@ export class OwnStore {
   /** Takes the response of a peer, and moves to its store if that is due. */
   async meet(address: Address, located: Located): Promise<void> {
     const { survey, logger } = this.#options
-    const { storeId, restoredAt, hasMoved } = located
+    const { storeId, restoredAt = 0, hasMoved } = located
     if (this.id === undefined) this.#meetFirst(address, located)
     const { id } = this
     if (id === undefined || storeId === undefined) return
-    if (storeId === id) return void (this.#restoredAt = Math.max(this.#restoredAt, restoredAt ?? 0))
+    if (storeId === id) return void (this.#restoredAt = Math.max(this.#restoredAt, restoredAt))
     const responses = await (this.#survey ??= survey().finally(() => (this.#survey = undefined)))
     if (this.id !== id) return
     // A store without peers has grown into this quorum.
     if ([...responses.values()].some((each) => each.storeId === storeId && each.directoryId === id))
       return void (this.id = storeId)
     const fields = { address, storeId: id, peerStoreId: storeId }
-    // A node of release 0.7 does not say whether it was restored.
-    const mayBeRestored = (restoredAt ?? Infinity) > this.#restoredAt
+    const mayBeRestored = restoredAt > this.#restoredAt
     if (hasMoved === true || this.#remains(responses, mayBeRestored))
       return logger.warn(
         { code, ...fields },
         `the node at ${address} belongs to another store, so the client avoids it`,
       )
     this.id = storeId
-    this.#restoredAt = restoredAt ?? 0
+    this.#restoredAt = restoredAt
     this.#moved(fields, mayBeRestored)
   }
 
-  #meetFirst(address: Address, { storeId, directoryId, restoredAt, leader, ready }: Located): void {
+  #meetFirst(address: Address, { storeId, directoryId, restoredAt = 0, leader, ready }: Located): void {
     if (storeId === undefined) return
     const earlier = this.#leaderless.get(address)
     // On a shared log, a ready node may have a leader without an address.
@@ -69,10 +68,10 @@ export class OwnStore {
       this.#leaderless.clear()
       this.#moved(
         { address, storeId: earlier.storeId, peerStoreId: storeId },
-        (restoredAt ?? Infinity) > earlier.restoredAt,
+        restoredAt > earlier.restoredAt,
       )
     }
-    this.#leaderless.set(address, { storeId, restoredAt: restoredAt ?? 0 })
+    this.#leaderless.set(address, { storeId, restoredAt })
   }
 
   #moved(
@@ -96,13 +95,7 @@ export class OwnStore {
     if (own.some(({ hasMoved }) => hasMoved === true)) return false
     if (own.some(({ leader, isObserver }) => leader !== undefined || !(mayBeRestored || isObserver)))
       return true
-    // Without a leader, a voter of release 0.7 does not name its store.
-    const present = this.voters
-      .map((voter) => responses.get(voter))
-      .filter(
-        (each) =>
-          each !== undefined && (each.storeId === this.id || (each.storeId ?? each.restoredAt) === undefined),
-      )
+    const present = this.voters.filter((voter) => responses.get(voter)?.storeId === this.id)
     return present.length > this.voters.length / 2
   }
 }

@@ -5,6 +5,7 @@ import { isClientClosed } from '../../client/calls/node-errors.ts'
 import { assertServed } from '../../protocol/assert-served.ts'
 import { StoreError } from '../../errors.ts'
 import { assertFitted } from '../../protocol/frame-limit.ts'
+import { isOlderRelease } from '../../protocol/older-release.ts'
 
 /** Sends a message to the node at `place`. */
 export type AskAt<Place> = (place: Place, request: Uint8Array, timeoutMs?: number) => Promise<Uint8Array>
@@ -55,8 +56,8 @@ export class SteadyNode<Place extends string> {
     let best: { readonly place: Place; readonly answer: Uint8Array; readonly lag: number } | undefined
     const failures: string[] = []
     let cause: unknown
-    let internal: unknown
     let timeout: unknown
+    let older: unknown
     const preferred = this.#current && this.#preferredTo?.(this.#current)
     if (preferred && preferred !== this.#tried) {
       this.#current = preferred.place
@@ -75,8 +76,8 @@ export class SteadyNode<Place extends string> {
         assertAuthorized(error)
         assertFitted(error)
         if (['RPC_LOGIN_FAILED', 'RPC_NOT_AUTHENTICATED'].includes(errorCode(error) ?? '')) cause = error
-        if (errorCode(error) === 'RPC_INTERNAL') internal = error
         if (errorCode(error) === 'RPC_TIMEOUT') timeout = error
+        if (isOlderRelease(error)) older = error
         failures.push(`${redact(place)}: ${(error as Error).message}`)
       }
     }
@@ -86,7 +87,7 @@ export class SteadyNode<Place extends string> {
       return best.answer
     }
     const what = cause === undefined ? 'no node responded' : 'authentication failed'
-    cause ??= internal ?? timeout
+    cause ??= timeout ?? older
     throw new StoreError(
       'STORE_UNREACHABLE',
       `${what} (${failures.join('; ')})`,

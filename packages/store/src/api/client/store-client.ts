@@ -34,7 +34,7 @@ export interface StoreClient<D extends Definition>
    * node has reached `after`, it waits, and warns with STORE_NODE_BEHIND. With an `authorization`, `rowNeeds` must allow each selection.
    *
    * @throws STORE_QUERY_INVALID, STORE_NOT_AUTHORIZED, STORE_MOVED, STORE_CLOSED. If no reachable node can serve it:
-   *   STORE_TABLE_UNKNOWN, STORE_UPGRADE_PENDING (release 0.6 or earlier), STORE_RECORD_UNREADABLE (a row needs a newer
+   *   STORE_TABLE_UNKNOWN, STORE_RECORD_UNREADABLE (a row needs a newer
    *   definition), STORE_UNREACHABLE (a refused login)
    */
   changes<const Selection extends TableSelection<D>>(
@@ -51,7 +51,7 @@ export interface StoreClient<D extends Definition>
    * The status of one node: see `Store.status`. With an `authorization`, it needs `describe` on the `cluster`.
    *
    * @param address - @default one of `peers`: the one that `read` uses, if it responds
-   * @throws STORE_UNREACHABLE, STORE_NOT_AUTHORIZED; STORE_UPGRADE_PENDING from a node of release 0.5 or earlier
+   * @throws STORE_UNREACHABLE, STORE_NOT_AUTHORIZED
    */
   status(address?: Address): Promise<StoreStatus>
   /** See `Store.purge`. With an `authorization`, it needs `alter` on the `cluster`. */

@@ -1,6 +1,4 @@
-import { errorCode } from '@quorate/base'
 import type { z } from 'zod'
-import { upgradePending } from '../../errors.ts'
 import type { Transfer } from '../../client/events/transfer.ts'
 import { encodePageRequest, type PageRequest, schemaCommand } from '../../protocol/history/pages.ts'
 import {
@@ -17,7 +15,7 @@ import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
 import { errorOf } from '../../protocol/reply.ts'
 import { pageKinds } from './backup-sessions.ts'
 
-/** What a tool reads from a running node. Each method throws what the node responds with, and STORE_UPGRADE_PENDING for an earlier release. */
+/** What a tool reads from a running node. Each method throws what the node responds with. */
 export class NodeReads {
   readonly #transfer: Transfer
 
@@ -63,13 +61,7 @@ export class NodeReads {
   #inspect(request: Parameters<typeof encodeInspection>[0]): Promise<Uint8Array> {
     // Only a page of a backup is worth a repetition. A second `begin-backup` would hold a second backup on the node.
     const ask = request.kind === 'read-backup' ? this.#transfer.read : this.#transfer.once
-    return this.#read(inspectCommand, encodeInspection(request), ask).catch((error: unknown) => {
-      const isUnknown =
-        errorCode(error) === 'STORE_UPGRADE_PENDING' && (error as Error).message.includes(inspectCommand)
-      throw isUnknown
-        ? upgradePending('older-release', 'the node runs a release that serves no rows or backups to tools')
-        : error
-    })
+    return this.#read(inspectCommand, encodeInspection(request), ask)
   }
 
   async #read(command: string, input: Uint8Array, ask = this.#transfer.once): Promise<Uint8Array> {

@@ -14,7 +14,7 @@ import { handedOver } from '../open/monitor.ts'
  *
  * Offsets continue, and a command that is retried at the target still runs once. A permanent history moves too,
  * with its offsets and idempotency keys; the other records of `history()` do not. The move waits for a history that is requested
- * and not on yet. If an older member blocks that, the target gets no events, and `from` warns with STORE_UPGRADE_PENDING.
+ * and not on yet.
  *
  * @param from - a node of the store. It stays open
  * @param to - the options of `openStore`, for a place without records. For a quorum, `peers` names this node alone, and the

@@ -91,6 +91,7 @@ export async function openMember(
       firstLoad,
       link: commands,
       refusal: () => access.refusal,
+      runsOlderRelease: link.runsOlderRelease,
       isExempt: (other) => access.isExempt(other),
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),

@@ -35,7 +35,7 @@ export interface CommonOptions {
   readonly maxPendingCommands?: number
   /**
    * `'permanent'` keeps every event until it is erased, and enables `events`, `subscribe`, `project` and the options of commands. It is stored, and
-   * cannot be undone. It takes effect once every process runs a release that has it. etcd refuses it.
+   * cannot be undone. etcd refuses it.
    * @default what the store has; a new store compacts its log
    */
   readonly history?: 'permanent'

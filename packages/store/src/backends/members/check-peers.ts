@@ -83,10 +83,9 @@ async function checkQuorum(
 ): Promise<boolean> {
   const own = raft.status().quorumId
   if (own === undefined) return false
-  const { quorumId, offset } = decodeView(await ask(peer, encodeViewQuestion()))
+  const { quorumId } = decodeView(await ask(peer, encodeViewQuestion()))
   if (quorumId === undefined || quorumId === own) splits.delete(peer)
-  // A node of an older release has records and names no quorum.
-  if (quorumId === undefined) return offset > 0
+  if (quorumId === undefined) return false
   if (quorumId === own) return true
   const ending = advice?.()
   const message =

@@ -1,10 +1,9 @@
-import { type Clock, errorCode, sleep } from '@quorate/base'
+import { type Clock, sleep } from '@quorate/base'
 import { assertAuthorized } from '../../protocol/assert-authorized.ts'
 import { StoreError } from '../../errors.ts'
 import {
   decodeMembersReply,
   encodeMembersRequest,
-  forceHint,
   type MembersReply,
   type MembersRequest,
 } from '../../protocol/messages/members-message.ts'
@@ -73,23 +72,9 @@ async function repeatUntilDue(
   }
 }
 
-/** Removes a voter. `force` is sent only to a leader that has asked for it, because an earlier release does not know it. */
-export async function removeVoter(
-  request: (request: MembersRequest) => Promise<unknown>,
-  id: number,
-  force: boolean | undefined,
-): Promise<void> {
-  await request({ do: 'remove', id }).catch((error: unknown) => {
-    const isAtRisk =
-      errorCode(error) === 'STORE_MEMBERS_REFUSED' && (error as Error).message.endsWith(forceHint)
-    if (force !== true || !isAtRisk) throw error
-    return request({ do: 'remove', id, force })
-  })
-}
-
 /**
  * A transfer ends with an election, which another voter may win if the target is slow. The request is then sent to the winner.
- * Only time limits that: leaders of releases up to 0.10 give the target no head start, so it may need a dozen elections.
+ * Only time limits that.
  */
 function unlessOtherLeads(request: MembersRequest, reply: MembersReply): MembersReply {
   if (

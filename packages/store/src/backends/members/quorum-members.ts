@@ -2,7 +2,7 @@ import type { Clock } from '@quorate/base'
 import { anonymousObserver, type RaftNode } from '@quorate/raft'
 import type { Address } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
-import { removeVoter, requestFromLeader, exchange } from './leader-request.ts'
+import { requestFromLeader, exchange } from './leader-request.ts'
 import { answerOnLeader } from './leader-members.ts'
 import type { Members } from '../../protocol/members.ts'
 import { type Member, type QuorumView, viewOf } from '../../protocol/quorum-view.ts'
@@ -58,7 +58,7 @@ export class QuorumMembers implements Members {
   }
 
   async remove(id: number, { force }: { readonly force?: boolean } = {}): Promise<void> {
-    await removeVoter((request) => this.#request(request), id, force)
+    await this.#request({ do: 'remove', id, ...(force === true && { force }) })
   }
 
   async transferLeadership(to?: number): Promise<number> {

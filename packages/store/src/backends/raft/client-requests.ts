@@ -10,15 +10,14 @@ import {
   encodeReplies,
   encodeRequests,
   handedOn,
-  hasNumbers,
   held,
   pending,
-  termOf,
 } from '../../protocol/messages/command-messages.ts'
 import { asksForBound, asksForTakeover, encodeLeader } from '../../protocol/messages/leader-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
 import { isAccessRefusal, relayRefusal } from '../../protocol/assert-authorized.ts'
+import { isOlderRelease } from '../../protocol/older-release.ts'
 
 /** The known leader, and how to reach it. */
 export interface LeaderAccess {
@@ -38,7 +37,7 @@ export interface LeaderAccess {
  * leader, and forwards the leader's requests with the client's principal.
  *
  * @returns nothing for requests that this node serves itself
- * @throws NODE_NOT_READY (retriable) if the leader does not respond, or refuses this node
+ * @throws NODE_NOT_READY (retriable) if the leader does not respond, or refuses this node; RPC_UNSUPPORTED_VERSION if its release is too old
  */
 export function answerClient(
   message: Uint8Array,
@@ -66,8 +65,6 @@ export function answerClient(
     case messageType.onBehalf:
       return undefined
     default:
-      // The leader of another term may be of an earlier release. This node then asks for the whole commands.
-      if (hasNumbers(message) && termOf(message) !== term) return undefined
       return isOwn || leaderId === undefined ? undefined : handOn(leader, leaderId, message, asker)
   }
 }
@@ -112,6 +109,7 @@ async function requestFromLeader(
   try {
     return await ask(leaderId, message)
   } catch (cause) {
+    if (isOlderRelease(cause)) throw cause
     // The client may have the right that this node lacks, so it must try the other nodes.
     if (errorCode(cause) === 'RPC_NOT_AUTHORIZED')
       throw nodeNotReady(`${relayRefusal}: ${(cause as Error).message}`, cause)

@@ -1,6 +1,8 @@
 import { type Clock, errorCode } from '@quorate/base'
 import type { QuorumHooks } from '@quorate/base/internal'
+import { unsupportedRelease } from '@quorate/transport/internal'
 import { mayBeRefusal } from '../../protocol/assert-authorized.ts'
+import { lacksVersion } from '../../protocol/older-release.ts'
 
 /** The ids of nodes that have a `path` and no `id`: far from what people count to, and so many that no two get the same. */
 export const drawnIds = { first: 2 ** 30, count: 2 ** 30 } as const
@@ -39,7 +41,8 @@ export class QuorumAccess implements QuorumHooks {
   }
 
   onFailure(to: number, error: unknown): void {
-    if (mayBeRefusal(error)) this.#last = { to, error, atMs: this.#clock.now() }
+    const reason = lacksVersion(error) ? unsupportedRelease('it') : error
+    if (mayBeRefusal(reason)) this.#last = { to, error: reason, atMs: this.#clock.now() }
   }
 
   /** For the message of STORE_NO_LEADER. */

@@ -45,6 +45,8 @@ export interface RaftOrderingOptions {
   ) => RaftNode
   /** Why another node has recently refused this one, if any has. */
   readonly refusal?: () => string | undefined
+  /** See `Link.runsOlderRelease`. */
+  readonly runsOlderRelease?: (id: number) => Promise<boolean>
   /** Whether `nodeOf` admits node `id` only as an observer. */
   readonly isExempt?: (id: number) => boolean
   /** Started with the node. @default none */

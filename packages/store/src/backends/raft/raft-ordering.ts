@@ -53,6 +53,7 @@ import { reportHealth } from '../../problems/backend-health.ts'
 import { type QuorumFacts, quorumTroubles, whyNoLeader } from './quorum-health.ts'
 import { afterExecution, nodeNotReady } from '../../protocol/not-executed.ts'
 import type { MessageHandler } from '../../protocol/return-path.ts'
+import { LeaderRelease } from './leader-release.ts'
 
 /** The log backend on a Raft quorum. Raft's leader executes the commands. */
 export class RaftOrdering implements Ordering {
@@ -63,6 +64,7 @@ export class RaftOrdering implements Ordering {
   readonly #options: RaftOrderingOptions
   readonly #fail: (error: Error) => void
   readonly #closing = new AbortController()
+  readonly #leaderRelease: LeaderRelease
   #raft: RaftNode | undefined
   #follower: Follower | undefined
   /** A purge overrides the option `keepHistoryBytes`. */
@@ -85,6 +87,7 @@ export class RaftOrdering implements Ordering {
   constructor(options: RaftOrderingOptions) {
     this.#options = options
     this.nodeId = options.raft.id
+    this.#leaderRelease = new LeaderRelease(options.runsOlderRelease, options.raft.clock ?? systemClock)
     this.maxFrameBytes = options.link?.maxFrameBytes
     this.#caughtUpAt = options.firstLoad?.offset ?? 0
     const failed = Promise.withResolvers<Error>()
@@ -131,6 +134,7 @@ export class RaftOrdering implements Ordering {
       leadership: (leadership) => {
         const told = this.#told(leadership)
         if (told.isOwn) this.#caughtUp(this.raft.status().appliedOffset)
+        if (!this.#closing.signal.aborted) this.#leaderRelease.check(told.isOwn ? undefined : told.leaderId)
         follower.leadership(told)
         if (told.isOwn) resolve()
         this.#isTold = told.isOwn
@@ -248,7 +252,7 @@ export class RaftOrdering implements Ordering {
   }
 
   async askWithFetch(leaderId: NodeId, request: Uint8Array): Promise<Uint8Array> {
-    // An attachment has no version that would keep numbers from an earlier release.
+    // The leader uses no numbers in an attachment.
     if (!isObserver(this.raft) || request.length > maxAttachmentBytes || hasNumbers(request))
       return this.ask(leaderId, request)
     const answer = await this.raft.attachments.send(leaderId, request)
@@ -345,6 +349,7 @@ export class RaftOrdering implements Ordering {
 
   async close(): Promise<void> {
     this.#closing.abort(new StoreError('STORE_CLOSED', 'the store was closed'))
+    this.#leaderRelease.check(undefined)
     this.#nextLeadership.resolve()
     await this.#raft?.close()
     await this.#options.release?.()
@@ -361,7 +366,10 @@ export class RaftOrdering implements Ordering {
   }
 
   get #whyNoLeader(): string | undefined {
-    return this.#raft && whyNoLeader(this.#raft.status(), this.#options.refusal?.())
+    return (
+      this.#leaderRelease.trouble?.message ??
+      (this.#raft && whyNoLeader(this.#raft.status(), this.#options.refusal?.()))
+    )
   }
 
   get #facts(): QuorumFacts {
@@ -387,11 +395,12 @@ export class RaftOrdering implements Ordering {
     const status = this.#hasStopped ? undefined : this.#raft?.status()
     if (status?.leaderId === undefined || status.isSkipping === true || this.#loading !== undefined)
       return false
-    return !this.#facts.isListed || votes(status)
+    return this.#leaderRelease.trouble === undefined && (!this.#facts.isListed || votes(status))
   }
 
   *#troubles(): Generator<Trouble | undefined, void, undefined> {
     const status = this.#raft?.status()
+    yield this.#leaderRelease.trouble
     if (status !== undefined) yield* quorumTroubles(status, this.#facts)
     if (status?.isDamaged === true) this.#options.scrubber?.unreadable?.()
     for (const [nodeId, message] of this.#splits)
@@ -433,12 +442,12 @@ function leaderOf(
   peers: Readonly<Record<NodeId, Address>>,
   withVoters: boolean,
 ): KnownLeader | undefined {
-  const { term, members, quorumId } = viewOf(raft, peers)
+  const { term, members } = viewOf(raft, peers)
   const { id: leaderId, address } = members.find(({ isLeader }) => isLeader) ?? {}
   if (leaderId === undefined || address === undefined) return undefined
   if (!withVoters) return { term, leaderId, address }
   const voters = members.flatMap((member) => (member.isVoter ? (member.address ?? []) : []))
-  return { term, leaderId, address, voters: voters.slice(0, maxVoters), quorumId }
+  return { term, leaderId, address, voters: voters.slice(0, maxVoters) }
 }
 
 const tags = new WeakMap<object, number>()

@@ -86,7 +86,7 @@ export class RestoreWatch {
     if (!isOrphan(node.raft.status())) return undefined
     const peers = await readyAmong(node.peerIds, node)
     const status = node.raft.status()
-    // Its own quorum still works, so this is a split or a broken link. A peer of an older release names no quorum.
+    // Its own quorum still works, so this is a split or a broken link. A peer that names no quorum proves nothing.
     if (peers.some(({ quorumId = status.quorumId }) => quorumId === status.quorumId)) return undefined
     return isOrphan(status) ? resetBy(peers, node) : undefined
   }
@@ -103,7 +103,7 @@ export class RestoreWatch {
   async #beforeSnapshot(leaderId: NodeId, node: WatchedNode): Promise<Error | undefined> {
     const { offset } = await readinessOf(node.raft.id, node)
     if (offset === 0) return undefined
-    // A leader of an older release may not know the request, and its observers must still catch up.
+    // An authorization may deny the request, and the observer must still catch up.
     const leader = await readinessOf(leaderId, node).catch(() => undefined)
     return leader && isSurelyObserver(node.raft.status(), this.#couldVote)
       ? resetBy([leader], node)

@@ -12,10 +12,10 @@ export interface Leader {
   readonly address: Address | undefined
   /**
    * A `stand-in` is impaired, and leads only until a healthy node takes over. An `advancing` leader executes no commands: see
-   * `RollbackRepair`. Releases up to 0.4 take both for ordinary leaders.
+   * `RollbackRepair`.
    */
   readonly role?: (typeof roles)[number]
-  /** It has no role, and has replaced another node without a client's command: see `ClientTurn`. Releases up to 0.11 ignore this. */
+  /** It has no role, and has replaced another node without a client's command: see `ClientTurn`. */
   readonly isForItself?: boolean
 }
 

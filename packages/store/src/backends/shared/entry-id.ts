@@ -13,7 +13,7 @@ export function newGuestEntryId(random: Random): number {
   return maxLeaderId + 1 + Math.floor(random() * (maxLeaderId - 1))
 }
 
-/** Releases up to 0.6 give the batch of a caller's transaction a leader's id too. */
+/** In an entry that a release up to 0.6 has stored, the batch of a caller's transaction has a leader's id. */
 export function isGuestEntryId(id: number): boolean {
   return id > maxLeaderId
 }

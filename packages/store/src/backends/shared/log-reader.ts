@@ -107,8 +107,7 @@ export class LogReader {
     // A page starts at the entry before the first that is wanted.
     const retained = entryOf(follower.retainFrom?.() ?? Infinity) - 1
     await log.deleteBefore(Math.max(0, Math.min(older, retained)))
-    // Earlier releases take a gap for a replaced history.
-    if (retained < older && follower.excludesOlderReleases?.() === true) {
+    if (retained < older) {
       await log.deleteHeartbeats?.(this.#heartbeatsFrom, older, maxHeartbeatBytes)
       this.#heartbeatsFrom = Math.max(1, older)
     }
@@ -237,7 +236,7 @@ export class LogReader {
     return error as Error
   }
 
-  /** Begins with an entry that has the leader. The spans take the place of its batch, which release 0.8 ignores. */
+  /** Begins with an entry that has the leader. The spans take the place of its batch. */
   async *#stored(
     leader: Leader | undefined,
     pieces: AsyncIterable<Uint8Array>,

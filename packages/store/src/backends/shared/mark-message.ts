@@ -3,7 +3,7 @@ import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import type { EntryName } from './shared-log.ts'
 
-/** The question for the leader has the versions 1 and 2. Releases up to 0.6 respond to this one as to those, with JSON. */
+/** It shares its type with the question for the leader, which has the other versions. */
 const version = 3
 
 /** By their byte. */
@@ -35,7 +35,9 @@ export function encodeMarkVerdict(verdict: MarkVerdict): Uint8Array {
   return Uint8Array.of(version, verdicts.indexOf(verdict))
 }
 
-/** @returns undefined for the response of an earlier release */
-export function decodeMarkVerdict([written, verdict = 0]: Uint8Array): MarkVerdict | undefined {
-  return written === version ? (verdicts[verdict] ?? 'unknown') : undefined
+/** @throws RangeError */
+export function decodeMarkVerdict([written, verdict = 0]: Uint8Array): MarkVerdict {
+  if (written !== version)
+    throw new RangeError(`a verdict of version ${written}; this release reads ${version}`)
+  return verdicts[verdict] ?? 'unknown'
 }

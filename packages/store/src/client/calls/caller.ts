@@ -1,4 +1,5 @@
 import { backoffMs, type Cancel, type Clock, EarliestTimer, type Random } from '@quorate/base'
+import type { RpcError } from '@quorate/transport'
 import type { Asker } from '../../protocol/asker.ts'
 import {
   type Answer,
@@ -20,6 +21,7 @@ import { StoreError } from '../../errors.ts'
 import type { Leadership } from '../../protocol/ordering.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import { wasNotExecuted } from '../../protocol/not-executed.ts'
+import { isOlderRelease, olderLeader } from '../../protocol/older-release.ts'
 
 /** An addition to the message of an error, and its cause. */
 export interface Explanation {
@@ -90,7 +92,7 @@ export class Caller {
    * the result is returned without waiting for that.
    *
    * @param onBehalfOf - the client that requested it @default this node itself
-   * @throws STORE_NO_LEADER (certainly not executed), STORE_OUTCOME_UNKNOWN, STORE_OVERLOADED, STORE_CLOSED, the command's own
+   * @throws STORE_NO_LEADER (certainly not executed), STORE_OUTCOME_UNKNOWN, STORE_OVERLOADED, STORE_UPGRADE_PENDING, STORE_CLOSED, the command's own
    *   error under its code, and what `take` throws
    */
   call<Result>(
@@ -171,6 +173,15 @@ export class Caller {
     }
   }
 
+  /** Every node runs a release before 0.13, so no call that waits for a leader will find one. */
+  refuse(error: RpcError): void {
+    for (const call of this.#calls) {
+      if (call.answered !== undefined) continue
+      const refusal = errorOf(call.command, olderLeader(call.command, error))
+      this.#settle(call).reject(call.doubts > 0 ? unknown(call, error.message) : refusal)
+    }
+  }
+
   /** Ends every wait. */
   close(why: StoreError): void {
     this.#closed = why
@@ -205,7 +216,8 @@ export class Caller {
     this.#options.send(leaderId, request, new Attempt(this.#runs, call, attempt))
   }
 
-  #ended({ call, number, reply, error }: Attempt<SentCall>): void {
+  #ended({ call, number, reply: given, error }: Attempt<SentCall>): void {
+    const reply = given ?? (isOlderRelease(error) ? olderLeader(call.command, error) : undefined)
     const isCurrent = call.attempt === number && !call.isOver
     if (reply === undefined) {
       call.wasUnsent = wasNotExecuted(error)

@@ -4,7 +4,7 @@ import type { BackpressureLimits } from '../../protocol/backpressure-limits.ts'
 /**
  * The commands of one session that a leader has returned, because the session's earlier results must be collected first. They
  * hold no request here, so no limit on requests can keep that collection waiting. The leader executes them in their order anyway;
- * sending them again only asks for their replies. That uploads the inputs which the leader does not hold, as one of release 0.12 never does.
+ * sending them again only asks for their replies. That uploads the inputs which the leader does not hold.
  */
 export class DeferredCommands<Command extends { readonly bytes: number }> {
   /** The large results that the session has received. Nothing else makes room on the leader, short of a failure. */

@@ -60,7 +60,7 @@ export class Tracer {
     this.#slowMs = options.slowCommandMs ?? defaultSlowMs
   }
 
-  /** Whether to ask another leader for its times. An earlier release logs that request as an error, so it takes a setting. */
+  /** Whether to ask another leader for its times. Without a setting or a subscriber, the leader logs slow commands itself. */
   get wantsTimes(): boolean {
     return (this.#options.slowCommandMs ?? Infinity) < Infinity || commandChannel.hasSubscribers
   }

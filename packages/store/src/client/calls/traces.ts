@@ -15,7 +15,7 @@ export interface CommandTrace {
   readonly nodeId?: number | undefined
   /** The code of the command's refusal, from `asyncStart` on. With `execute`, the refusal is also the `error`. */
   refusal?: string
-  /** From `asyncStart` on. Absent if the command has failed, in a client, in `within`, and with a leader of release 0.5 or earlier. */
+  /** From `asyncStart` on. Absent if the command has failed, in a client, and in `within`. */
   times?: CommandTimes
 }
 

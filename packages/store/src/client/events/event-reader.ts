@@ -1,12 +1,9 @@
 import { backoffMs, type Clock, type Logger, type Random, sleep } from '@quorate/base'
-import { upgradePending } from '../../errors.ts'
 import { erasuresFilter } from '../../protocol/history/erasure.ts'
 import type { Page, PageRequest, PageSource } from '../../protocol/history/pages.ts'
 import { invalidQuery, offsetOf, parseQuery, type Query } from '../../protocol/history/query.ts'
-import { selectsByTag } from '../../protocol/history/type-registry.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
-import { tagsVersionOf } from '../../state-machine/events/taggers.ts'
 import { ConsistentCopy } from './consistent-copy.ts'
 import type { ReadPage } from './erasures.ts'
 import { EventDecoder, skipsUnknownOf } from './event-decoder.ts'
@@ -179,7 +176,6 @@ export class EventReader {
       // A node that lags may never see the rewrite. Only a confirmation makes a client try another.
       if (polls > 0 && this.isRemote && first.isOfSubscription === true) request.isLinearizable = true
       const page = await source(request, signal)
-      if (page.generation === undefined) this.#assertUndeclared(first, page)
       if (page.doubt === undefined || (first.backwards !== true && page.reached > after)) return page
       // New events must not keep a read from ending.
       if (first.waitMs === 0) until = page.end
@@ -215,17 +211,6 @@ export class EventReader {
       omitsTags: true,
     }
     return { first, decoder: new EventDecoder(this.#options.catalog, selection) }
-  }
-
-  /** A node of release 0.4 answers by its own tags, which no `tagsVersion` describes. @throws STORE_UPGRADE_PENDING */
-  #assertUndeclared({ query, after, backwards }: PageRequest, { reached, end }: Page): void {
-    if (reached === (backwards === true ? end : after)) return
-    for (const [typeId, tagger] of this.#options.comparison.taggers) {
-      if (tagsVersionOf(tagger) === 0 || !selectsByTag(query, typeId)) continue
-      const message =
-        'the node runs a release without stored tags, and cannot answer for a tagsVersion; retry when it is upgraded'
-      throw upgradePending('older-release', message)
-    }
   }
 
   /** The pages of a read, which ends at the offset of its first page. */

@@ -89,7 +89,6 @@ export class Transfer {
       const response = await ask(withSize(message, this.#sizeOf(share)), timeouts * timeoutMs)
       this.#heardMs = clock.now()
       const slice = decodeSlice(response)
-      if (slice === undefined) return { heldMs: 0, id: 0, totalBytes: response.length, bytes: response }
       this.#pace.received(share * response.length, Math.max(0, this.#heardMs - sentMs - slice.heldMs))
       return slice
     } catch (error) {

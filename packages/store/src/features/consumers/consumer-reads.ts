@@ -9,7 +9,7 @@ export interface ConsumerInfo {
   readonly name: string
   /** `held` also while a dead holder has not been replaced. */
   readonly state: 'held' | 'free' | 'paused'
-  /** The node that holds it, as in that node's `status()`. Absent if the holder is a client, or runs release 0.5. */
+  /** The node that holds it, as in that node's `status()`. Absent if the holder is a client. */
   readonly nodeId?: number
   /** Every matching event up to this offset is handled or parked, apart from a catch-up after a change of the query. */
   readonly position: number
@@ -107,9 +107,7 @@ export function remoteSurvey(
     progress: (of) => ask({ kind: 'progress', name: of }),
     async holders([first, ...others]) {
       const found = await ask({ kind: 'holder', name: first!, ...(others.length > 0 && { others }) })
-      if (typeof found !== 'number') return found
-      // A node of release 0.7 ignores `others`.
-      return [found, ...(await Promise.all(others.map((of) => ask({ kind: 'holder', name: of }))))]
+      return typeof found === 'number' ? [found] : found
     },
     erasures: (of, after, atLeast) => ask({ kind: 'erasures', name: of, after, atLeast }),
   }

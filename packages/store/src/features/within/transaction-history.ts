@@ -51,7 +51,7 @@ export class TransactionHistory {
 
   /**
    * The hashes under which a key is looked up and stored: that of `execute`, and the anonymous one, which is the only one that
-   * `within` uses in release 0.9. Without the second, a retry would execute again across an upgrade or a rollback.
+   * `within` has stored in release 0.9. Without the second, a retry would execute again across an upgrade.
    */
   hashesOf(command: string, input: Uint8Array, { idempotencyKey }: Call): CallHashes[] | undefined {
     if (idempotencyKey === undefined) return undefined

@@ -11,11 +11,11 @@ export function lastPageBytes({ isLinearizable, isOfSubscription }: PageRequest,
 
 /** Encodes the first entry of `page`, and as many more as fit into `maxBytes`. See also {@link lastPageBytes}. */
 export function encodeFitting(page: Page, request: PageRequest, maxBytes: number): Uint8Array {
-  const whole = encodePage(page, request)
+  const whole = encodePage(page)
   const isLast = page.reached === (request.backwards === true ? request.after : page.end)
   if (whole.length <= (isLast ? lastPageBytes(request, maxBytes) : maxBytes) || page.entries.length <= 1)
     return whole
-  const room = maxBytes - encodePage({ ...page, entries: [] }, request).length
+  const room = maxBytes - encodePage({ ...page, entries: [] }).length
   const out = new ByteWriter(4_096)
   const count = page.entries.findIndex((entry, index) => {
     writeEntry(out, entry)
@@ -27,5 +27,5 @@ export function encodeFitting(page: Page, request: PageRequest, maxBytes: number
     request.isOfReceipts === true
       ? page.reached - (page.entries.length - entries.length)
       : offset - Number(request.backwards === true)
-  return encodePage({ ...page, entries, reached }, request)
+  return encodePage({ ...page, entries, reached })
 }

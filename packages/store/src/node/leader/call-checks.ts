@@ -147,7 +147,7 @@ export class CallChecks {
     return hashes !== undefined
   }
 
-  /** No page could carry the event to a process of an earlier release. */
+  /** No page could carry the event to a caller that does not fetch it in slices. */
   #assertFitsPage({ typeId, record, tags }: WrittenEvent, metadata: Uint8Array): void {
     const { catalog, maxEventBytes } = this.#options
     let bytes = record.length + metadata.length

@@ -267,7 +267,7 @@ function assertErasable({ storesTags }: EventIndex, { generations }: HistoryStat
   if (storesTags && (generations?.next?.plan ?? '') === '') return
   const why = storesTags
     ? 'the tags of stored events are being changed'
-    : 'the history stores no tags until every process runs a release that can erase'
+    : 'an earlier release wrote this history without tags, and its rewrite is not complete'
   throw upgradePending(
     storesTags ? 'tags-changing' : 'older-release',
     `${why}; nothing was written. Retry the erasure later`,

@@ -69,7 +69,7 @@ export function hashesOf(name: readonly (string | null)[], input: Uint8Array, er
   return new CallHashes(digest, inputHashOf(input), isSorted ? undefined : inputHashOf(sorted))
 }
 
-/** What to store for a call. The canonical hash gets a receipt of its own, because release 0.4 compares the one as sent. */
+/** What to store for a call. The canonical hash gets a receipt of its own, because stored receipts have the hash of the input as sent. */
 export function receiptsOf({ key, input, sorted }: CallHashes, answer: Uint8Array): Receipt[] {
   const receipt = { key, input, answer }
   return sorted === undefined

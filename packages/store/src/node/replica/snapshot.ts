@@ -28,7 +28,7 @@ export interface Replicated extends Folded {
   readonly unfinished: readonly Uint8Array[]
   readonly history?: HistoryState | undefined
   readonly purge?: PurgeState | undefined
-  /** They end the head, where release 0.8 ignores them. A node that has loaded a snapshot of that release has fewer than others. */
+  /** They end the head. A node that has loaded a snapshot of release 0.8 has fewer than others. */
   readonly spans?: Spans | undefined
 }
 

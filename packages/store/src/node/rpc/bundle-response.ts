@@ -72,8 +72,8 @@ class BundleResponse implements Bundle {
 
   /**
    * A message of nothing but deferred commands gets a reply only after another request has collected earlier results. Any limit
-   * on the way may keep that request behind this one, so this one is returned once the results stand still. Callers up to
-   * release 0.11 repeat it at once, so the same wait also follows each return.
+   * on the way may keep that request behind this one, so this one is returned once the results stand still. A caller
+   * may repeat it at once, so the same wait also follows each return.
    */
   #returnIfStalled(): void {
     const { clock, limits = backpressureLimits } = this.#options

@@ -12,7 +12,7 @@ export function clusterProblems(statuses: readonly StoreStatus[]): NodeProblem[]
   const reports = [
     ...new Map([...relayed, ...statuses].map((status) => [status.nodeId, status])).values(),
   ].toSorted((one, other) => Number(other.ready) - Number(one.ready) || one.nodeId - other.nodeId)
-  // Together, the nodes may know a cause that one of them does not. Release 0.6 names none.
+  // Together, the nodes may know a cause that one of them does not.
   const explained = (own: (typeof reports)[number]): NodeProblem[] =>
     withCauses(
       own,

@@ -8,6 +8,7 @@ import type { MemberStatus, Readiness, StoreStatus } from '../../protocol/status
 import type { ClockWatch } from './clock-watch.ts'
 import { Peer } from './peer.ts'
 import { spareVoters } from './spare-voters.ts'
+import { isOlderRelease } from '../../protocol/older-release.ts'
 
 /** Milliseconds for which a status waits for the other members. */
 const waitMs = 1_000
@@ -36,9 +37,8 @@ export class MemberStatuses {
   }
 
   /** This node's links to the other voters, for its readiness. */
-  get links(): Pick<Readiness, 'unreachable' | 'doubts'> {
+  get links(): Pick<Readiness, 'doubts'> {
     return {
-      unreachable: this.#watched.filter(({ link }) => link.lasts).map(({ id }) => id),
       // A node of another store may respond at the address of a voter, even with its id.
       doubts: this.#watched
         .filter((peer) => !peer.link.isSteady || !from(peer, peer.report))
@@ -103,8 +103,7 @@ export class MemberStatuses {
       }
     })
     const voters = members.flatMap(({ id, isVoter }, index) => {
-      // An earlier release says only whether it is ready, and on the leader whom it cannot reach.
-      const { ready = false, isSteady = ready, unreachable = [], doubts = unreachable } = reports[index] ?? {}
+      const { isSteady = false, doubts = [] } = reports[index] ?? {}
       return isVoter ? [{ id, isSteady, doubts }] : []
     })
     return { members: listed, spareVoters: spareVoters(voters) }
@@ -114,7 +113,8 @@ export class MemberStatuses {
     return this.#peers.getOrInsertComputed(id, () => new Peer(id, this.#ordering, this.#clocks.own))
   }
 
-  #whyAway({ id, link, failure, restarts }: Peer): string {
+  #whyAway({ id, link, report, failure, restarts }: Peer): string {
+    if (report === undefined && isOlderRelease(failure)) return failure.message
     if (!link.lasts && restarts > 1)
       return `voter ${id} keeps restarting; read its log, and check its memory limit and its liveness probe`
     const { nodeId } = this.#ordering

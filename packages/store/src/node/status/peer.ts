@@ -1,6 +1,5 @@
-import { type Clock, errorCode } from '@quorate/base'
+import { type Clock } from '@quorate/base'
 import { decodeReadiness, encodeWatchQuestion } from '../../protocol/messages/status-message.ts'
-import { decodeView, encodeViewQuestion } from '../../protocol/messages/view-message.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Readiness } from '../../protocol/status.ts'
 import type { ClockSample } from './clock-watch.ts'
@@ -9,8 +8,6 @@ import { Lapses } from './lapses.ts'
 const timeoutMs = 5_000
 /** Checks after which a request without a response counts as a lapse. */
 const lateChecks = 3
-/** A node of release 0.5 or earlier logs an error for each request of its readiness, so it gets this many for its view in between. */
-const viewRequests = 60
 
 /** Another member, as this node's requests for its readiness show it. */
 export class Peer {
@@ -31,7 +28,6 @@ export class Peer {
   /** It gets one request at a time, however often the status is read. */
   #asking: Promise<Readiness | undefined> | undefined
   #waitedChecks = 0
-  #viewsLeft = 0
   #startedMs: number | undefined
   #hasRestarted = false
 
@@ -59,7 +55,6 @@ export class Peer {
     return (this.#asking ??= this.#request()
       .catch((error: unknown) => {
         this.failure = error as Error
-        this.#viewsLeft = 0
         return undefined
       })
       .then((report) => {
@@ -70,26 +65,11 @@ export class Peer {
   }
 
   async #request(): Promise<Readiness> {
-    if (this.#viewsLeft === 0) {
-      try {
-        return await this.#requestReadiness()
-      } catch (error) {
-        // That is how an earlier release fails on a request that it does not know.
-        if (errorCode(error) !== 'RPC_INTERNAL') throw error
-        this.#viewsLeft = viewRequests
-      }
-    }
-    this.#viewsLeft -= 1
-    const view = decodeView(await this.#ordering.ask(this.id, encodeViewQuestion(), { timeoutMs }))
-    this.#assertIs(view.nodeId)
-    return { directoryId: view.directoryId, offset: view.offset, ready: view.leaderId !== undefined }
-  }
-
-  async #requestReadiness(): Promise<Readiness> {
     const askedMs = this.#ownClock.wallTime()
     const report = decodeReadiness(await this.#ordering.ask(this.id, encodeWatchQuestion(), { timeoutMs }))
     const answeredMs = this.#ownClock.wallTime()
-    this.#assertIs(report.status?.nodeId ?? this.id)
+    const { nodeId = this.id } = report.status ?? {}
+    if (nodeId !== this.id) throw new Error(`node ${nodeId} responds at its address`)
     this.#hasRestarted ||= (this.#startedMs ?? report.startedMs) !== report.startedMs
     this.#startedMs = report.startedMs
     // After a pause of this process or a jump of its clock, the time of the response could be of any moment in between.
@@ -97,9 +77,5 @@ export class Peer {
     const timeMs = report.timeMs + (answeredMs - askedMs) / 2
     this.clock = { offsetMs: timeMs - answeredMs, leadMs: timeMs - this.#ownClock.now() }
     return report
-  }
-
-  #assertIs(nodeId: number): void {
-    if (nodeId !== this.id) throw new Error(`node ${nodeId} responds at its address`)
   }
 }

@@ -23,7 +23,7 @@ export class Condition {
   readonly after: number
   /** The caller's `EventCatalog.sampleTags`, encoded. A history without stored tags has nothing else to compare. */
   readonly sampleTags: Uint8Array
-  /** Absent in the call of an earlier release. */
+  /** `comparingCaller` adds it. */
   readonly claim?: TagClaim | undefined
   /** Other writers have repeatedly outrun the caller's comparison, so it asks the leader to hold them back briefly. */
   readonly wantsTurn?: boolean

@@ -44,7 +44,7 @@ export interface Swept {
 /** No definition can have this record id. */
 const recordId = 2 ** 32
 const version = 1
-/** The optional last parts have versions of their own, ascending. Earlier releases ignore them, and would refuse another version of the record. */
+/** The optional last parts have versions of their own, ascending. A release ignores those that it does not know, and would refuse another version of the record. */
 const sweptVersion = 1
 const keptTagsVersion = 2
 const overtakenVersion = 3

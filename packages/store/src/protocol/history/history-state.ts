@@ -57,7 +57,7 @@ export interface HistoryState {
   readonly start: number
   /** The offsets that each restore or recovery skipped, without both ends. Clients may have seen lost writes there. */
   readonly gaps: readonly (readonly [from: number, to: number])[]
-  /** Once it is present, every event is written with its tags, and earlier releases cannot open the store. */
+  /** Once it is present, every event is written with its tags. */
   readonly generations?: Generations | undefined
   /** Absent until the first erasure. */
   readonly erasure?: ErasureState | undefined

@@ -1,7 +1,7 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../../schema/bytes/varint.ts'
-import { type HistoryEntry, decodeEntries, withoutTags, writeEntry } from './history-entry.ts'
+import { type HistoryEntry, decodeEntries, writeEntry } from './history-entry.ts'
 import { type Query, readQuery, writeQuery } from './query.ts'
 import { assertNotRejected } from './rejection.ts'
 import { readClaim, type TagClaim, writeClaim } from './tag-claim.ts'
@@ -45,7 +45,7 @@ export interface PageRequest {
   readonly omitsTags?: boolean
   /** The search may end when it has found this many bytes. It is not sent. */
   readonly maxBytes?: number
-  /** Absent in the request of an earlier release, which gets a page of version 1. */
+  /** `EventReader.page` adds it to each request. */
   readonly claim?: TagClaim | undefined
 }
 
@@ -56,7 +56,7 @@ export interface Page {
   readonly reached: number
   /** The `until` of the request, limited to the node's offset. */
   readonly end: number
-  /** Identifies the tags that the node has. Absent in the page of an earlier release, or of a node that cannot read yet. */
+  /** Identifies the tags that the node has. Absent in the page of a node that cannot read yet. */
   readonly generation?: number | undefined
   /** Set if the next event may lack a tag of the query. The number changes while the node sees a rewrite advance. */
   readonly doubt?: number | undefined
@@ -71,7 +71,7 @@ export interface Page {
 /** Serves pages: from the node's own index, or from another node. */
 export type PageSource = (request: PageRequest, signal: AbortSignal | undefined) => Promise<Page>
 
-const versions = { plain: 1, withTags: 2 } as const
+const versions = { request: 1, page: 2 } as const
 const flags = [
   'backwards',
   'isLinearizable',
@@ -85,7 +85,7 @@ const flags = [
 export function encodePageRequest(request: PageRequest): Uint8Array {
   const out = new ByteWriter(256)
   const bits = flags.reduce((sum, flag, bit) => sum + (request[flag] === true ? 2 ** bit : 0), 0)
-  for (const number of [versions.plain, bits, request.after, request.until, request.limit, request.waitMs])
+  for (const number of [versions.request, bits, request.after, request.until, request.limit, request.waitMs])
     writeVarint(out, Math.min(number, Number.MAX_SAFE_INTEGER))
   writeQuery(out, request.query)
   if (request.claim !== undefined) writeClaim(out, request.claim)
@@ -95,25 +95,21 @@ export function encodePageRequest(request: PageRequest): Uint8Array {
 /** @throws RangeError, STORE_QUERY_INVALID */
 export function decodePageRequest(bytes: Uint8Array): PageRequest {
   const from = new VarintReader(bytes)
-  readVersion(from, versions.plain)
+  readVersion(from, versions.request)
   const bits = from.varint()
   const numbers = { after: from.varint(), until: from.varint(), limit: from.varint(), waitMs: from.varint() }
   const set = Object.fromEntries(flags.map((flag, bit) => [flag, (bits & (2 ** bit)) !== 0]))
   return { ...numbers, ...set, query: readQuery(from), claim: readClaim(from) }
 }
 
-/** @param request - decides the version */
-export function encodePage(page: Page, request: PageRequest): Uint8Array {
+export function encodePage(page: Page): Uint8Array {
   const { entries, reached, end, generation = 0, doubt = -1, names = new Map(), registry } = page
-  const isPlain = request.claim === undefined
   const out = new ByteWriter(4_096)
-  for (const number of [isPlain ? versions.plain : versions.withTags, reached, end]) writeVarint(out, number)
-  if (!isPlain) {
-    for (const number of [generation, doubt + 1, names.size]) writeVarint(out, number)
-    for (const texts of names) for (const text of texts) writeText(out, text)
-    writeBytes(out, registry ?? new Uint8Array())
-  }
-  for (const entry of entries) writeEntry(out, isPlain ? withoutTags(entry) : entry)
+  for (const number of [versions.page, reached, end, generation, doubt + 1, names.size])
+    writeVarint(out, number)
+  for (const texts of names) for (const text of texts) writeText(out, text)
+  writeBytes(out, registry ?? new Uint8Array())
+  for (const entry of entries) writeEntry(out, entry)
   return out.written()
 }
 
@@ -121,9 +117,8 @@ export function encodePage(page: Page, request: PageRequest): Uint8Array {
 export function decodePage(bytes: Uint8Array): Page {
   assertNotRejected(bytes)
   const from = new VarintReader(bytes)
-  const version = readVersion(from, versions.withTags)
+  readVersion(from, versions.page)
   const range = { reached: from.varint(), end: from.varint() }
-  if (version === versions.plain) return { ...range, entries: decodeEntries(from.take(from.left)) }
   const generation = from.varint() || undefined
   const doubt = from.varint() - 1
   const names = new Map(from.list(() => [from.text(), from.text()] as const))
@@ -138,8 +133,7 @@ export function decodePage(bytes: Uint8Array): Page {
   }
 }
 
-function readVersion(from: VarintReader, latest: number): number {
+function readVersion(from: VarintReader, version: number): void {
   const written = from.varint()
-  if (written >= versions.plain && written <= latest) return written
-  throw new RangeError(`a page of version ${written}; this release reads up to ${latest}`)
+  if (written !== version) throw new RangeError(`a page of version ${written}; this release reads ${version}`)
 }

@@ -30,13 +30,13 @@ export function areSameTaggers(one: Taggers, other: Taggers): boolean {
   return one === other || Buffer.compare(encodeTaggers(one), encodeTaggers(other)) === 0
 }
 
-/** It ends a message, where earlier releases ignore it. docs/formats/events.md describes the bytes. */
+/** It ends a message. docs/formats/events.md describes the bytes. */
 export function writeClaim(out: ByteWriter, { taggers, generation, compared }: TagClaim): void {
   for (const number of [version, generation, compared]) writeVarint(out, number)
   writeBytes(out, encodeTaggers(taggers))
 }
 
-/** @returns undefined if the message has ended, as that of an earlier release has @throws RangeError */
+/** @returns undefined if the message has ended @throws RangeError */
 export function readClaim(from: VarintReader): TagClaim | undefined {
   if (from.left === 0) return undefined
   const written = from.varint()

@@ -4,7 +4,7 @@ import { messageType } from './message-type.ts'
 /** The most voters that a node names, and that a client remembers. */
 export const maxVoters = 32
 
-/** A question of version 1 has no byte after its type. An earlier release ignores that byte, and responds as to version 1. */
+/** A question of version 1 has no byte after its type. Releases before 0.13 may ask in every version: see `refuseOlderCaller`. */
 const withVoters = 2
 /** Version 3 is the question for a mark, on a shared log. */
 const withStore = 4
@@ -20,8 +20,6 @@ const leader = z.strictObject({
   address: z.string().min(1).max(255),
   /** Their addresses. Only a question of version 2 gets them, and never on a client listener. */
   voters: z.array(z.string()).max(maxVoters).optional(),
-  /** With `voters`. */
-  quorumId: z.string().optional(),
   /** A command would make the node at `address` replace the leader, which it cannot reach. Only a question of version 6 gets it. */
   takesOver: z.boolean().optional(),
   /** `address` is only the one that this client listener has bound, so the client keeps the one it dialled. Only a question of version 7 gets it. */
@@ -102,13 +100,12 @@ export function encodeLocated(
 ): Uint8Array {
   const known = decodeLeader(earlier)
   const offset = version === withOffset ? node.offset : undefined
-  return Buffer.from(JSON.stringify({ ...node, offset, leader: known && { ...known, quorumId: undefined } }))
+  return Buffer.from(JSON.stringify({ ...node, offset, leader: known }))
 }
 
-/** Decodes a response of any version. @throws Error */
+/** A node whose log backend names no store responds as to version 1. @throws Error */
 export function decodeLocated(bytes: Uint8Array): Located {
   const json = JSON.parse(Buffer.from(bytes).toString()) as object | null
   if (json !== null && 'restoredAt' in json) return located.parse(json)
-  const known = decodeLeader(bytes)
-  return { storeId: known?.quorumId, leader: known }
+  return { leader: decodeLeader(bytes) }
 }

@@ -46,5 +46,5 @@ export function decodeMembersReply(bytes: Uint8Array): MembersReply {
   return reply.parse(JSON.parse(Buffer.from(bytes).toString()))
 }
 
-/** Ends the refusal of a removal that `force` would override. */
+/** Ends the refusal of a removal that `force` would override. Release 0.13 sends `force` only after this text. */
 export const forceHint = '(force overrides this)'

@@ -20,7 +20,7 @@ export async function answerRead(
   if (request === undefined) throw new RangeError('the read request contains no command')
   const reply = await answer(request)
   if (reply.kind !== 'failed' || reply.offset === undefined) return encodeReplies([reply])
-  // A failure has no field for an offset, and earlier releases ignore a second reply.
+  // A failure has no field for an offset, so a second reply carries it.
   return encodeReplies([reply, { kind: 'answered', answer: new Uint8Array(), offset: reply.offset }])
 }
 

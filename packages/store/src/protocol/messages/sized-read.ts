@@ -21,7 +21,7 @@ export interface Slice {
   readonly bytes: Uint8Array
 }
 
-/** The second command of a read. Release 0.6 ignores it, and sends its whole response. */
+/** The second command of a read. */
 const sizeCommand = '.size'
 const restCommand = '.rest'
 const version = 1
@@ -57,9 +57,10 @@ export function encodeSlice({ heldMs, id, totalBytes, bytes }: Slice): Uint8Arra
   return Buffer.concat([varints([sliceVersion, Math.floor(heldMs), id, totalBytes]), bytes])
 }
 
-/** @returns undefined for the plain response of an earlier release @throws RangeError */
-export function decodeSlice(response: Uint8Array): Slice | undefined {
-  if (response[0] !== sliceVersion) return undefined
+/** @throws RangeError */
+export function decodeSlice(response: Uint8Array): Slice {
+  if (response[0] !== sliceVersion)
+    throw new RangeError(`a slice of version ${response[0]}; this release reads ${sliceVersion}`)
   const from = new VarintReader(response, 1)
   return { heldMs: from.varint(), id: from.varint(), totalBytes: from.varint(), bytes: from.take(from.left) }
 }

@@ -5,7 +5,7 @@ import { messageType } from './message-type.ts'
 const version = z.literal(1)
 const count = z.number().nonnegative()
 
-/** The version of a readiness that also says where the node's log comes from. */
+/** The version of a readiness that says where the node's log comes from. */
 const originVersion = 2
 /** The version of a readiness with which voters watch each other. */
 const watchVersion = 3
@@ -52,11 +52,10 @@ const status = ownStatus.extend({
 })
 
 const readiness = z.object({
-  version: z.literal([version.value, originVersion, watchVersion]),
+  version: z.literal([originVersion, watchVersion]),
   directoryId: z.string(),
   offset: count,
   ready: z.boolean(),
-  unreachable: z.array(z.int()).optional(),
   quorumId: z.string().optional(),
   restoredAt: count.optional(),
   isSteady: z.boolean().optional(),
@@ -66,16 +65,16 @@ const readiness = z.object({
   status: ownStatus.optional(),
 })
 
-export function encodeStatusQuestion(kind: 'status' | 'readiness'): Uint8Array {
-  return Uint8Array.of(messageType[kind])
+export function encodeStatusQuestion(): Uint8Array {
+  return Uint8Array.of(messageType.status)
 }
 
-/** Requests the readiness with `quorumId` and `restoredAt`. An older release responds without them. */
+/** Requests the readiness with `quorumId` and `restoredAt`. */
 export function encodeOriginQuestion(): Uint8Array {
   return Uint8Array.of(messageType.readiness, originVersion)
 }
 
-/** Requests the whole readiness. An older release responds with an earlier version. */
+/** Requests the whole readiness. */
 export function encodeWatchQuestion(): Uint8Array {
   return Uint8Array.of(messageType.readiness, watchVersion)
 }
@@ -83,14 +82,13 @@ export function encodeWatchQuestion(): Uint8Array {
 /** Encodes a readiness in the version that `question` asks for. */
 export function encodeReadiness(all: Readiness, [, asked = 0]: Uint8Array): Uint8Array {
   if (asked >= watchVersion) return Buffer.from(JSON.stringify({ version: watchVersion, ...all }))
-  const { directoryId, offset, ready, unreachable, quorumId, restoredAt } = all
-  const first = { directoryId, offset, ready, unreachable }
-  if (asked < originVersion) return encodeStatus(first)
-  return Buffer.from(JSON.stringify({ version: originVersion, ...first, quorumId, restoredAt }))
+  const { directoryId, offset, ready, quorumId, restoredAt } = all
+  return Buffer.from(
+    JSON.stringify({ version: originVersion, directoryId, offset, ready, quorumId, restoredAt }),
+  )
 }
 
-/** Encodes version 1 of the response to either question. */
-export function encodeStatus(response: StoreStatus | Readiness): Uint8Array {
+export function encodeStatus(response: StoreStatus): Uint8Array {
   return Buffer.from(JSON.stringify({ version: version.value, ...response }))
 }
 

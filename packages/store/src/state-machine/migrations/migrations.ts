@@ -15,7 +15,7 @@ import { PendingRows } from './pending-rows.ts'
 /** The multi-step command by which the leader migrates. No definition can have a command of this name. */
 export const migrateCommand = '.migrate'
 
-/** The input of {@link migrateCommand}. @param isOnline - whether every member can fold writes between its steps */
+/** The input of {@link migrateCommand}. @param isOnline - whether commands may write between its steps */
 export function migrateInput(isOnline: boolean): Uint8Array {
   return isOnline ? Uint8Array.of(1) : new Uint8Array()
 }

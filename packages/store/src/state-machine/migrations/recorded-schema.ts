@@ -56,7 +56,7 @@ export function withWriter(writers: readonly string[], checksum: string): string
   return [...writers.filter((writer) => writer !== checksum), checksum].slice(-maxWriters)
 }
 
-/** The packed types are stored among the rules, because a leader of release 0.9 preserves unknown keys only there. */
+/** The packed types are stored among the rules, where release 0.13 and the stored schemas have them. */
 const packedKey = 'packed-1'
 const checksKey = 'packed-checks-1'
 const proofsKey = 'field-types-1'
@@ -78,7 +78,7 @@ export function encodeRecordedSchema({
 }: RecordedSchema): string {
   const rules = {
     ...byId,
-    // Release 0.12 writes it back before the packed types. In another place, each of its terms would change the text.
+    // Release 0.13 writes it before the packed types. In another place, each change of leader would change the text.
     ...(proofs && { [proofsKey]: proofs }),
     ...(Object.keys(packed).length > 0 && { [packedKey]: packed }),
     ...((accepted ?? checked) && { [checksKey]: { accepted, checked } }),

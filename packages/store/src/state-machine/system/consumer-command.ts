@@ -13,18 +13,14 @@ export const consumerName = z.string().refine((name) => nameFault(name) === unde
 
 const holder = advanceSchema.shape.holder
 const offsets = z.array(z.int()).optional()
+/** A kind that is no longer valid. A request is sent with the position of its kind, so each keeps its place. */
+const retired = <Kind extends string>(kind: Kind) => z.object({ kind: z.literal(kind) }).refine(() => false)
+
 const request = z.discriminatedUnion('kind', [
-  z.object({
-    kind: z.literal('acquire'),
-    holder,
-    leaseMs: z.number().positive(),
-    after: z.int().nonnegative(),
-  }),
-  z.object({ kind: z.literal('renew'), holder }),
+  retired('acquire'),
+  retired('renew'),
   z.object({ kind: z.literal('release'), holder }),
-  advanceSchema
-    .pick({ holder: true, from: true, offset: true, isReplay: true, readAt: true })
-    .extend({ kind: z.literal('commit'), parks: z.boolean() }),
+  retired('commit'),
   z.object({ kind: z.literal('replay'), offsets }),
   z.object({ kind: z.literal('discard'), offsets }),
   z.object({ kind: z.literal('remove') }),
@@ -48,31 +44,22 @@ export const messages = memory(
   () => new Map<string, { readonly offset: number; readonly message: string }>(),
 )
 
-/** Handles the requests that release 0.5 knows. Their encoding must not change, so newer ones have a command of their own. */
+/** Handles a {@link ConsumerRequest}. Release 0.13 sends these under this command, and all others under `consumersCommand`. */
 export const consumer = command(
   { heard, messages },
   { name: consumerName, request },
   (tx, { name, request: asked }, at): ConsumerStatus => {
     const rows = new ConsumerRows(transactionOf(tx).systemRows, name)
-    const lease = new ConsumerLease(rows, name, tx.heard, at)
     const { row } = rows
-    if (asked.kind === 'release') rows.heardFrom(asked.holder)
-    if (asked.kind === 'acquire') {
-      // A process that sends `acquire` does not get the name while events are pending: it would handle later
-      // events before them.
-      if (lease.isFreeFor(asked.holder) && rows.pending.isEmpty)
-        lease.grant({ position: row?.position ?? asked.after, holder: asked.holder, leaseMs: asked.leaseMs })
-    } else if (asked.kind === 'release' && row?.holder === asked.holder) rows.set({ ...row, holder: 0 })
-    else if (asked.kind === 'commit') {
-      rows.assertAllows({ ...asked, name }, at.now)
-      rows.advance(asked, asked.parks)
+    if (asked.kind === 'release') {
+      rows.heardFrom(asked.holder)
+      if (row?.holder === asked.holder) rows.set({ ...row, holder: 0 })
     } else if (asked.kind === 'replay' || asked.kind === 'discard')
       rows.changeParked(asked.kind, asked.offsets)
     else if (asked.kind === 'remove') {
-      lease.remove()
+      new ConsumerLease(rows, name, tx.heard, at).remove()
       tx.messages.delete(name)
     }
-    if (asked.kind === 'acquire' || asked.kind === 'renew') lease.renew(asked.holder)
     const { holder: current = 0, position = 0 } = rows.row ?? {}
     const { parked, due } = rows.parked
     return {

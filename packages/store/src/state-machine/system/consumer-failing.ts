@@ -5,7 +5,7 @@ import type { ConsumerRows, Failing, FailureRow } from './consumer-rows.ts'
 /** The most events that are remembered beside the last failure. One that is left out is added when it next fails and there is room. */
 const maxEarlier = 16
 
-/** The events that were failing at the last failure, whose own event comes last. A leader of release 0.6 stores only that failure. */
+/** The events that were failing at the last failure, whose own event comes last. Release 0.6 has stored only that failure. */
 export function failingOf({ failure, failing }: ConsumerRows): readonly Failing[] {
   if (failure === undefined) return []
   return failing.at(-1)?.timeMs === failure.timeMs ? failing : [{ ...failure, sinceMs: failure.timeMs }]

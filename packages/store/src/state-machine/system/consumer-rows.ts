@@ -23,6 +23,7 @@ export const advanceSchema = z.object({
    * The handler's command commits the advance only if it writes. Otherwise its result begins with
    * {@link uncommitted}.
    */
+  /** Always true in a handler's command. A leader of release 0.13 expects it. */
   needsWrite: z.boolean().exactOptional(),
   /** `from` and `offset` are positions of the catch-up. */
   isCatchUp: z.boolean().exactOptional(),
@@ -49,7 +50,7 @@ export interface ConsumerRow {
   readonly leaseMs: number
   /** Rises when the holder first renews its lease with a leader. */
   readonly beat?: number
-  /** The latest holder has recorded its query. Release 0.5 drops this field when it gives the name to another. */
+  /** The latest holder has recorded its query. A row that release 0.5 has stored lacks this field. */
   readonly isRecorded?: boolean
   /** The node of the holder, unless that is a client. */
   readonly nodeId?: number
@@ -147,7 +148,7 @@ export class ConsumerRows {
       const count = ((this.#rows.get('consumers') as number | undefined) ?? 0) + added
       if (count > maxConsumers) throw this.#full(`the store has ${maxConsumers} consumers; remove some`)
       this.#rows.set('consumers', count)
-      // Clear these rows for a new consumer too: release 0.5 leaves them behind when it removes one of
+      // Clear these rows for a new consumer too: release 0.5 has left them behind when it removed one of
       // the same name.
       this.forgetProgress()
     }

@@ -3,7 +3,7 @@ import { StoreError } from '../../errors.ts'
 import type { CommandAt } from '../../schema/definition/parts.ts'
 import { command } from '../commands/command.ts'
 import { transactionOf } from '../commands/transaction.ts'
-import { consumerName, type ConsumerRequest, type ConsumerStatus, messages } from './consumer-command.ts'
+import { consumerName, type ConsumerStatus, messages } from './consumer-command.ts'
 import { recordFailure } from './consumer-failing.ts'
 import { ConsumerLease, heard, type Silence } from './consumer-lease.ts'
 import { afterAsking, afterTaking, type Queries, queriesAt } from './consumer-queries.ts'
@@ -13,9 +13,6 @@ import { afterGivingUp, afterSilence, afterStalling, afterTrying, type TrialRow 
 
 /** No definition can have a command of this name. */
 export const consumersCommand = '.consumers'
-
-/** The key of the row which shows that the store has used the feature `consumer-options`. */
-export const optionsKey = 'consumer-options'
 
 /** The most characters that are kept of a failure's code and message. */
 export const failureLimits = { code: 64, message: 500 } as const
@@ -37,7 +34,7 @@ const claim = z.object({
     .array(z.object({ tags: texts, typeIds: texts }))
     .min(1)
     .readonly(),
-  /** The consumer's options need the feature `consumer-options` on every member. */
+  /** Only a leader of release 0.13 reads it, and requires it. */
   needsAllMembers: z.boolean(),
   nodeId: z.int().optional(),
   /** The position at which the process last saw its own query recorded. */
@@ -67,7 +64,7 @@ const request = z.discriminatedUnion('kind', [
     holder,
     removed: z.array(offset).readonly(),
     events,
-    /** The suspect that is in a call; 0 ends the trial. A leader of release 0.6 ignores this field, but would refuse another kind. */
+    /** The suspect that is in a call; 0 ends the trial. */
     trying: offset.or(z.literal('none')).optional(),
   }),
   z.object({ kind: z.literal('pending'), after: offset }),
@@ -81,7 +78,7 @@ const request = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('resume') }),
 ])
 
-/** What a process asks of a consumer, beside the requests of release 0.5. */
+/** What a process asks of a consumer, beside a `ConsumerRequest`. */
 export type ConsumersRequest = z.output<typeof request>
 
 /** The result of a claim. */
@@ -98,13 +95,12 @@ export interface Claimed extends ConsumerStatus {
   readonly trial?: TrialRow
 }
 
-/** Handles the requests about a consumer that release 0.5 does not know. */
+/** Handles a {@link ConsumersRequest}. */
 export const consumers = command(
   { heard, messages },
   { name: consumerName, request },
   (tx, { name, request: asked }, at): object | number | void => {
     const { systemRows } = transactionOf(tx)
-    if (needsAllMembers(asked) && systemRows.get(optionsKey) === undefined) systemRows.set(optionsKey, true)
     const rows = new ConsumerRows(systemRows, name)
     if (asked.kind === 'claim') {
       const onDeath = (fatal: number): void => {
@@ -158,11 +154,6 @@ export const consumers = command(
     }
   },
 )
-
-/** Whether the request must be refused while any process runs release 0.5. */
-export function needsAllMembers(asked: ConsumerRequest | ConsumersRequest): boolean {
-  return asked.kind === 'claim' ? asked.needsAllMembers && !asked.isRenewal : asked.kind === 'pause'
-}
 
 /** STORE_CONSUMER_UNKNOWN */
 export function unknownConsumer(name: string): StoreError {

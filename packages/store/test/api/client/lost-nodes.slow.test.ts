@@ -56,8 +56,8 @@ t.test('a command that may have been executed never fails with STORE_NO_LEADER',
     caller.leadership({ term: 1, leaderId: 1, isOwn: false })
     return caller.call('put', new Uint8Array(), String).catch(({ code }) => code)
   }
-  const ofEarlierRelease = new RpcError('NODE_NOT_READY', 'the leader does not respond')
-  const uncertain = [lost, nodeNotReady('', lost), ofEarlierRelease, encodeReplies([{ kind: 'pending' }])]
+  const withoutDetails = new RpcError('NODE_NOT_READY', 'the leader does not respond')
+  const uncertain = [lost, nodeNotReady('', lost), withoutDetails, encodeReplies([{ kind: 'pending' }])]
   t.same(new Set(await Promise.all(uncertain.map(codeAfter))), new Set(['STORE_OUTCOME_UNKNOWN']))
   const certain = [refused, nodeNotReady('', refused), nodeNotReady('')]
   t.same(new Set(await Promise.all(certain.map(codeAfter))), new Set(['STORE_NO_LEADER']))

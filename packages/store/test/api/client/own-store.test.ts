@@ -7,12 +7,11 @@ const leader = { term: 1, leaderId: 1, address: 'n1' }
 for (const [kind, restoredAt, moves] of [
   ['a new store', 0, 1],
   ['a restored store', 7, 0],
-  ['a store of release 0.7, which may have been restored,', undefined, 0],
 ] as const)
   t.test(`a move to ${kind} ${moves === 0 ? 'does not reset' : 'resets'} the readers`, async (t) => {
     const store = new OwnStore({ survey: async () => new Map(), onMoved() {}, logger: silentLogger })
     await store.meet('n1', { storeId: 'first', leader })
-    await store.meet('n1', { storeId: 'second', leader, ...(restoredAt !== undefined && { restoredAt }) })
+    await store.meet('n1', { storeId: 'second', leader, restoredAt })
     t.same([store.id, store.moves], ['second', moves])
   })
 

@@ -11,7 +11,6 @@ import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from '@open
 import { silentLogger } from '@quorate/base'
 import { freePort } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
-import { RpcError } from '@quorate/transport'
 import t from 'tap'
 import { z } from 'zod'
 import {
@@ -24,9 +23,6 @@ import {
   openTelemetryTraces,
   refuse,
 } from '../../../src/index.ts'
-import { Forwarder } from '../../../src/client/calls/forwarder.ts'
-import { answerForwarded } from '../../../src/node/rpc/bundle-response.ts'
-import { replyOf } from '../../../src/protocol/reply.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 
@@ -195,26 +191,6 @@ t.test('the channel has the refusal of `attempt`, and the times on a single node
   t.match(traces, [
     { command: 'order', nodeId: 1, refusal: 'empty', times: { loadingMs: 0, executingMs: Number } },
   ])
-})
-
-t.test('a node stops asking for times when the leader of a term does not understand that', async (t) => {
-  const versions: number[] = []
-  const ofEarlierRelease = async (_: number, bytes: Uint8Array) => {
-    if (versions.push(bytes[0]!) && bytes[0] !== 1)
-      throw new RpcError('RPC_INTERNAL', 'the handler has failed')
-    return answerForwarded(bytes, (_, recipient) => recipient.resolve({ kind: 'not-leader' }))
-  }
-  const forwarder = new Forwarder(ofEarlierRelease, () => true)
-  const request = {
-    session: { id: 1, bornAt: 0 },
-    sequence: 0,
-    acknowledged: 0,
-    command: 'a',
-    input: new Uint8Array(),
-  }
-  for (const term of [1, 1, 1, 2])
-    await replyOf((recipient) => forwarder.forward(1, { ...request, term }, recipient)).catch(() => undefined)
-  t.same(versions, [2, 1, 1, 2])
 })
 
 t.test('the time that another command runs counts as waiting, and not as committing', async (t) => {

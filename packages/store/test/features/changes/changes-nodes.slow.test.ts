@@ -17,6 +17,7 @@ import {
 } from '../../../src/index.ts'
 import { type ChangePage, encodeChangePage } from '../../../src/features/changes/change-messages.ts'
 import { encodeReplies } from '../../../src/protocol/messages/command-messages.ts'
+import { encodeSlice } from '../../../src/protocol/messages/sized-read.ts'
 import { failure, type Reply } from '../../../src/protocol/reply.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { engineOf } from '../../../src/state-machine/engine.ts'
@@ -33,7 +34,8 @@ async function stub(t: Test, reply: Reply): Promise<string> {
   t.teardown(() => parts.closeAll())
   const ports = { clock: systemClock, random: systemRandom, logger: silentLogger, commandTimeoutMs: 4_000 }
   const link = await openLink({ ...ports, peers: {}, listen: '127.0.0.1:0', transport: tcp() }, parts)
-  link.serve(async () => encodeReplies([reply]))
+  const bytes = encodeReplies([reply])
+  link.serve(async () => encodeSlice({ heldMs: 0, id: 0, totalBytes: bytes.length, bytes }))
   return link.address!
 }
 

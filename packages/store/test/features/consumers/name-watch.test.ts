@@ -7,7 +7,6 @@ import t from 'tap'
 import { connectStore } from '../../../src/index.ts'
 import { remoteSurvey } from '../../../src/features/consumers/consumer-reads.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
-import { decodeResult } from '../../../src/state-machine/commands/result.ts'
 import { consumed, deposits, openConsuming } from '../../support/consuming.ts'
 
 const ignore = (): void => undefined
@@ -60,12 +59,9 @@ t.test('a client checks all of its names in one request, and takes one at the ne
   await run(client.close())
 })
 
-t.test('a node of release 0.7 is asked for each name', async (t) => {
+t.test('one read asks for several names', async (t) => {
   const inputs: Buffer[] = []
-  const survey = remoteSurvey(async (_, input) => {
-    inputs.push(Buffer.from(input))
-    return (decodeResult(input) as Any).name.length
-  })
-  t.same([await survey.holders(['a', 'bb', 'ccc']), inputs.length], [[1, 2, 3], 3])
-  t.same(inputs[0], readFileSync(new URL('../../fixtures/consumer-read-2/holders', import.meta.url)))
+  const survey = remoteSurvey(async (_, input) => (inputs.push(Buffer.from(input)), [1, 2, 3]))
+  t.same(await survey.holders(['a', 'bb', 'ccc']), [1, 2, 3])
+  t.same(inputs, [readFileSync(new URL('../../fixtures/consumer-read-2/holders', import.meta.url))])
 })

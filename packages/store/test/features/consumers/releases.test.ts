@@ -1,12 +1,8 @@
 // Virtual time.
-import { systemClock } from '@quorate/base'
-import { until } from '@quorate/testkit'
 import t from 'tap'
-import { ReleaseProbe } from '../../../src/backends/shared/release-probe.ts'
 import { restoreStore } from '../../../src/index.ts'
-import { screenConsumerRequest } from '../../../src/features/consumers/node/consumer-gate.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
-import { consumed, deposits, openConsuming, relay } from '../../support/consuming.ts'
+import { consumed, deposits, relay } from '../../support/consuming.ts'
 import { fixtureClock } from '../../support/fixture-clock.ts'
 import { centsOf } from '../../support/ledger.ts'
 import { captureWarnings } from '../../support/warnings.ts'
@@ -25,51 +21,6 @@ t.test('a backup of version 2 has its deadlines, its pause, its failure and its 
   await store.consume('expiry', deposits, relay)
   await store.consumers.reached('expiry', store.offset)
   t.same(await centsOf(store.events({ types: ['Withdrawn'] })), [9, 1, 2, 3, 4])
-})
-
-t.test('a pause waits for every member, and for the probe of a shared log', async (t) => {
-  const screen = (ordering: Any, ...features: string[]): Any => {
-    const memberSchemas = new Map([[2, JSON.stringify({ features })]])
-    const engine = { decodeInput: () => ({ name: 'mail', request: { kind: 'pause' } }) }
-    const replica = { folded: { memberSchemas, state: { carried: new Map() } } }
-    return screenConsumerRequest({ engine, ordering, replica } as Any, { command: '.consumers' } as Any)?.kind
-  }
-  const quorum = { members: { view: () => ({ members: [{ id: 1 }, { id: 2 }] }) } }
-  t.same([screen(quorum, 'history'), screen(quorum, 'consumer-options')], ['answered', undefined])
-  t.same(
-    [undefined, true, false].map((verdict) => screen({ hasOlderProcesses: () => verdict })),
-    ['not-leader', 'answered', undefined],
-  )
-})
-
-t.test('a node learns from the probe of another, whichever term its consumer asks in', async (t) => {
-  const verdictAfter = (claimantId: number) => {
-    const probe = new ReleaseProbe(systemClock, () => undefined)
-    for (const [index, nodeId] of [1, 0, claimantId, 3].entries())
-      probe.leaderChanged(
-        { term: index + 2, nodeId, address: nodeId === 0 ? 'probe:consumer-options' : undefined },
-        nodeId === 3,
-      )
-    return probe.verdict('consumer-options', 5)
-  }
-  t.strictSame([verdictAfter(1), verdictAfter(2)], [false, undefined])
-})
-
-t.test('a process that waits for an upgrade does not call the consumer stalled', async (t) => {
-  let skippedMs = 0
-  const clock = {
-    now: () => systemClock.now() + skippedMs,
-    wallTime: () => systemClock.wallTime(),
-    setTimer: (ms: number, run: () => void) => systemClock.setTimer(ms, run),
-  }
-  const { node } = await openConsuming(t, 0, { clock })
-  node.commands.call = () =>
-    Promise.reject(Object.assign(new Error('upgrade'), { code: 'STORE_UPGRADE_PENDING' }))
-  const consumer = await node.consume('mail', deposits, relay, { onFailure: 'pause', leaseMs: 20_000 })
-  const problems = async () =>
-    (await node.status()).problems.filter(({ details }: Any) => details.consumer === 'mail')
-  await until(async () => ((skippedMs += 5_000), consumer.refresh(), (await problems()).length > 0))
-  t.match(await problems(), [{ code: 'STORE_UPGRADE_PENDING', details: { reason: 'older-release' } }])
 })
 
 t.test(

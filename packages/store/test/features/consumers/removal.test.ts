@@ -16,5 +16,5 @@ t.test("a removed consumer leaves nothing in the snapshot or in the leader's mem
     const [memories] = leader.leading.memories.values()
     return [leader.state.carried.size, ...Array.from(memories.values(), (each: Any) => each.size)]
   }
-  for (const name of ['a', 'b']) t.same(sizesAfter(name), [2, 0, 0])
+  for (const name of ['a', 'b']) t.same(sizesAfter(name), [1, 0, 0])
 })

@@ -44,7 +44,7 @@ function connect({ maxBytes = Infinity, isOlder = false } = {}) {
       const reached = request.after + 1
       if (signal === undefined) node.singles.push(request.waitMs)
       signal?.addEventListener('abort', () => waiting.delete(request.after))
-      waiting.set(request.after, (answer = encodePage({ entries: [], reached, end: reached }, request)) => {
+      waiting.set(request.after, (answer = encodePage({ entries: [], reached, end: reached })) => {
         waiting.delete(request.after)
         resolve(answered(answer))
       })

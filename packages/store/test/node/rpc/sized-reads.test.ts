@@ -6,7 +6,7 @@ import t from 'tap'
 import { answerClient } from '../../../src/backends/raft/client-requests.ts'
 import { Transfer } from '../../../src/client/events/transfer.ts'
 import { SizedReads } from '../../../src/node/rpc/sized-reads.ts'
-import { taggedExecuteApi } from '../../../src/protocol/command-api.ts'
+import { executeApi } from '../../../src/protocol/command-api.ts'
 import {
   asksForStore,
   asksForVoters,
@@ -16,7 +16,7 @@ import {
   encodeLocateQuestion,
   encodeProgressQuestion,
 } from '../../../src/protocol/messages/leader-message.ts'
-import { answerRead, decodeRead, encodeRead } from '../../../src/protocol/messages/read-message.ts'
+import { decodeRead, encodeRead } from '../../../src/protocol/messages/read-message.ts'
 import { decodeSlice, encodeRest, encodeSlice, withSize } from '../../../src/protocol/messages/sized-read.ts'
 import type { Reply } from '../../../src/protocol/reply.ts'
 import type { ReturnPath } from '../../../src/protocol/return-path.ts'
@@ -94,12 +94,6 @@ t.test('a read fails when nothing arrives', async (t) => {
   await t.rejects(run(pull(1)), { message: 'late' })
 })
 
-t.test('a node of an earlier release ignores the size', async (t) => {
-  const ask = (message: Uint8Array) => answerRead(message, () => answered(100_000))
-  const transfer = new Transfer({ ask, clock: manualClock(), logger: silentLogger, timeoutMs: 4_000 })
-  t.same(await transfer.read(page), await ask(page))
-})
-
 t.test('only the same principal gets the rest of a response, and only for a minute', async (t) => {
   const clock = manualClock()
   const reads = new SizedReads({ clock, random: seededRandom(1) })
@@ -108,7 +102,7 @@ t.test('only the same principal gets the rest of a response, and only for a minu
       await reads.answer(withSize(message, 2_048), { principal, remoteAddress: '' }, Infinity, () =>
         answered(9_000),
       ),
-    )!
+    )
   const { id, totalBytes } = await ask('User:a', page)
   t.equal((await ask('User:b', encodeRest(id, 10))).totalBytes, 0)
   t.equal((await ask('User:a', encodeRest(id, 10))).totalBytes, totalBytes)
@@ -140,13 +134,12 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
     restoredAt: 7,
     leader: { term: 3 },
   })
-  t.match(decodeLocated(fixture('voters')), { storeId: 'q', leader: { term: 3 } })
+  t.same(decodeLocated(fixture('voters')), { leader: decodeLeader(fixture('voters')) })
   t.same(decodeLeader(fixture('voters')), {
     term: 3,
     leaderId: 1,
     address: 'a',
     voters: ['a', 'b'],
-    quorumId: 'q',
   })
 })
 
@@ -173,9 +166,9 @@ t.test(
   },
 )
 
-t.test('version 1 of Execute has the bytes of its fixture', async (t) => {
+t.test('a response of Execute has the bytes of its fixture', async (t) => {
   const fixture = readFileSync(new URL('../../fixtures/execute-1/response', import.meta.url))
-  const codec = taggedExecuteApi.versions[1]!.response as BodyCodec<unknown>
+  const codec = executeApi.versions[0]!.response as BodyCodec<unknown>
   const response = { votersTag: 0xfe010203, message: Buffer.from('null') }
   const written = Buffer.alloc(codec.byteLength(response))
   codec.write(response, written, 0)
@@ -184,21 +177,15 @@ t.test('version 1 of Execute has the bytes of its fixture', async (t) => {
   t.throws(() => codec.read(fixture.subarray(0, 3)), /truncated/)
 })
 
-t.test(
-  'version 0 of Execute does not name the store, because an earlier release would refuse it',
-  async (t) => {
-    const fixture = readFileSync(new URL('../../fixtures/execute-1/request', import.meta.url))
-    const request = { clusterId: Buffer.from('store'), storeId: 'q', message: Buffer.of(0x83) }
-    const codecs = taggedExecuteApi.versions.map((version) => version.request as BodyCodec<unknown>)
-    const written = codecs.map((codec) => {
-      const bytes = Buffer.alloc(codec.byteLength(request))
-      codec.write(request, bytes, 0)
-      return bytes
-    })
-    t.same(written, [Buffer.from('\0\x05store\x83', 'latin1'), fixture, fixture])
-    t.same(codecs[1]!.read(fixture), request)
-  },
-)
+t.test('a request of Execute has the bytes of its fixture', async (t) => {
+  const fixture = readFileSync(new URL('../../fixtures/execute-1/request', import.meta.url))
+  const request = { clusterId: Buffer.from('store'), storeId: 'q', message: Buffer.of(0x83) }
+  const codec = executeApi.versions[0]!.request as BodyCodec<unknown>
+  const written = Buffer.alloc(codec.byteLength(request))
+  codec.write(request, written, 0)
+  t.same(written, fixture)
+  t.same(codec.read(fixture), request)
+})
 
 t.test('a burst of large responses displaces none that is half fetched', async (t) => {
   const reads = new SizedReads({ clock: manualClock(), random: seededRandom(1) })
@@ -206,7 +193,7 @@ t.test('a burst of large responses displaces none that is half fetched', async (
   const ask = async (message: Uint8Array) =>
     decodeSlice(
       await reads.answer(withSize(message, 2_048), undefined, 2 ** 24, () => reply, {} as ReturnPath),
-    )!
+    )
   const first = await ask(page)
   for (let count = 0; count < 7; count++) await ask(page)
   t.equal((await ask(page)).bytes.length, first.totalBytes)

@@ -2,10 +2,7 @@ import { type ManualClock, manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { ClockWatch } from '../../../src/node/status/clock-watch.ts'
 import { MemberStatuses } from '../../../src/node/status/member-statuses.ts'
-import { Peer } from '../../../src/node/status/peer.ts'
-import { messageType } from '../../../src/protocol/messages/message-type.ts'
 import { encodeReadiness, encodeWatchQuestion } from '../../../src/protocol/messages/status-message.ts'
-import { encodeView } from '../../../src/protocol/messages/view-message.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { virtualQuorum } from '../../support/virtual-quorum.ts'
 
@@ -99,26 +96,4 @@ t.test('a voter at whose address another node responds is in doubt', async (t) =
     t.same(statuses.links.doubts, doubts)
     t.match(statuses.troubles()[0]?.message, why)
   }
-})
-
-t.test('a node that does not know the request for its readiness rarely gets it', async (t) => {
-  let refused = 0
-  const view = {
-    nodeId: 2,
-    directoryId: 'd',
-    clusterId: 'c',
-    term: 1,
-    leaderId: 1,
-    members: [],
-    offset: 7,
-    stateHash: 0,
-  }
-  const ask = async (_: number, [type]: Uint8Array) => {
-    if (type !== messageType.readiness) return encodeView(view)
-    refused += 1
-    throw Object.assign(new Error('unknown'), { code: 'RPC_INTERNAL' })
-  }
-  const peer = new Peer(2, { ask }, manualClock())
-  for (let second = 0; second < 100; second++) await peer.ask()
-  t.same([refused, peer.report], [2, { directoryId: 'd', offset: 7, ready: true }])
 })

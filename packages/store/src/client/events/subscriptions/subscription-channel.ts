@@ -147,7 +147,7 @@ export class SubscriptionChannel {
   /** @throws what the node responded with; STORE_UNREACHABLE */
   #receive(session: Session, response: Uint8Array, isOfPoll: boolean): void {
     const reply = decodeRead(response)
-    // Release 0.4 does not know the command.
+    // Each subscription then gets the failure that concerns it, such as a denial.
     if (reply.kind === 'failed') return this.#pollSingly()
     const { session: id, responses } = decodeSessionResponse(reply.answer)
     if (id === 0) return session.id === 0 ? this.#pollSingly() : this.#lost()

@@ -140,7 +140,7 @@ export class TagComparison {
     )
   }
 
-  /** @returns false if the node is of a release that cannot compare, or if this process has changed its claim instead */
+  /** @returns false if this process has changed its claim instead */
   async #compareNext(): Promise<boolean> {
     const { source, isRemote, clock } = this.#options
     const found = this.#found
@@ -155,7 +155,6 @@ export class TagComparison {
     if (page === undefined) return false
     const { entries, reached, generation } = page
     this.#isStalled = reached === after
-    if (generation === undefined && !this.#isStalled) return false
     if (generation !== undefined && found === this.#found) {
       if (generation !== found.generation) this.#found = noFindings(generation)
       if (this.#found.reached === after) this.#take(entries as readonly EventEntry[], reached)

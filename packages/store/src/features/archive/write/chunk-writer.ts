@@ -124,7 +124,7 @@ export class ChunkWriter {
     const { backlog } = this.#ports
     const isHeld = holds(backlog.spans, last)
     if (isHeld !== undefined) return !isHeld
-    // Without spans, as under a leader of release 0.8, only a head after the start of the backlog can be told.
+    // Without spans, as after a snapshot of release 0.8, only a head after the start of the backlog can be told.
     const { offset, position } = backlog.start
     // Positions are comparable only within a run, and the position of a loaded state is not known.
     const isLater = run.id === this.confirmed?.run.id && position > 0 && last.position > position

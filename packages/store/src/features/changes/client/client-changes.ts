@@ -63,6 +63,7 @@ const lasting: ReadonlySet<string | undefined> = new Set([
 const ofOneNode: ReadonlySet<string | undefined> = new Set([
   'RPC_LOGIN_FAILED',
   'RPC_NOT_AUTHENTICATED',
+  'RPC_UNSUPPORTED_VERSION',
   'STORE_ANSWER_INVALID',
   'STORE_COMMAND_FAILED',
   'STORE_MIGRATION_FAILED',

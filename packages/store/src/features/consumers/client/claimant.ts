@@ -1,13 +1,12 @@
 import { errorCode } from '@quorate/base'
-import type { ConsumerStatus } from '../../../state-machine/system/consumer-command.ts'
 import type { Claimed } from '../../../state-machine/system/consumers-command.ts'
 import { askConsumer, askConsumers } from './consumer-requests.ts'
 import type { ConsumerPorts, ConsumerSpec } from './consumer-spec.ts'
 import { ReadCheck } from './read-check.ts'
 import { canonical } from './recorded-queries.ts'
 
-/** The leader's response to a claim. A leader of release 0.5 sends only the status. */
-export interface Claim extends ConsumerStatus, Partial<Omit<Claimed, keyof ConsumerStatus>> {
+/** The leader's response to a claim. */
+export interface Claim extends Claimed {
   /** When the request was sent and when the response came, on the monotonic clock. */
   readonly askedMs: number
   readonly answeredMs: number
@@ -24,8 +23,6 @@ export class Claimant {
   #hasWarned = false
   /** A claim may have reached the leader without a response, and nothing has come from there since. */
   #isUnanswered = false
-  /** The offset that `after: 'now'` stands for while claims fail with STORE_UPGRADE_PENDING. */
-  #present: number | undefined
 
   constructor(ports: ConsumerPorts, spec: ConsumerSpec, signal: AbortSignal) {
     this.reads = new ReadCheck(ports, spec, signal)
@@ -41,7 +38,7 @@ export class Claimant {
 
   /** Whether the start of a new name is fixed. With `after: 'now'`, that takes a response from the store. */
   get hasStart(): boolean {
-    return this.#spec.after !== 'now' || this.#last !== undefined || this.#present !== undefined
+    return this.#spec.after !== 'now' || this.#last !== undefined
   }
 
   /** @param isRenewal - whether only to keep the name, and never to take it */
@@ -59,7 +56,7 @@ export class Claimant {
 
   async #claim(isRenewal: boolean): Promise<Claim> {
     const { clock, nodeId } = this.#ports
-    const { name, leaseMs, requested, isScheduled, onFailure } = this.#spec
+    const { name, leaseMs, after, requested, isScheduled, onFailure } = this.#spec
     const { holder } = this
     const askedMs = clock.now()
     const needsAllMembers = isScheduled || onFailure === 'pause'
@@ -68,16 +65,8 @@ export class Claimant {
     // is an outage, in which the holder could not renew either.
     const seen = silence && { ...silence, ms: silence.ms + Math.min(askedMs - answeredMs, othersMs / 3) }
     const known = { query: canonical(requested), nodeId, coveredUntil: this.#coveredUntil, seen }
-    const after = this.#present ?? this.#spec.after
     const request = { kind: 'claim', holder, isRenewal, leaseMs, after, needsAllMembers, ...known } as const
-    const status = await askConsumers<Claimed>(this.#ports, name, request).catch(async (error: unknown) => {
-      if (errorCode(error) !== 'STORE_UPGRADE_PENDING') throw error
-      const start = after === 'now' ? (this.#present = await this.reads.presentOffset()) : after
-      if (needsAllMembers) throw error
-      if (isRenewal) return askConsumer(this.#ports, name, { kind: 'renew', holder })
-      return askConsumer(this.#ports, name, { kind: 'acquire', holder, leaseMs, after: start })
-    })
-    this.#present = undefined
+    const status = await askConsumers<Claimed>(this.#ports, name, request)
     const claim: Claim = { ...status, askedMs, answeredMs: clock.now() }
     if (claim.holder === holder && this.isHolder)
       this.reads.held(claim.position, Math.min(claim.answeredMs - answeredMs, leaseMs / 3))
@@ -97,7 +86,7 @@ export class Claimant {
    * ignored, because this is only a hint and the next claim reports an outage.
    */
   async isStillHolder(): Promise<boolean | undefined> {
-    if (this.#last?.queries === undefined) return undefined
+    if (this.#last === undefined) return undefined
     return this.#ports.survey.holders([this.#spec.name]).then(
       ([found]) => found === this.holder,
       () => undefined,

@@ -65,8 +65,7 @@ export async function withMessage(
   const known = await askConsumers<{ offset: number; message: string } | undefined>(ports, info.name, {
     kind: 'message',
   }).catch((error: unknown) => {
-    if (errorCode(error) !== 'STORE_NOT_AUTHORIZED' && errorCode(error) !== 'STORE_UPGRADE_PENDING')
-      throw error
+    if (errorCode(error) !== 'STORE_NOT_AUTHORIZED') throw error
   })
   return {
     ...info,

@@ -16,7 +16,7 @@ import { type ConsumerPorts, isOutage } from './consumer-spec.ts'
 /** What a request about a consumer needs. */
 export type AskingPorts = Pick<ConsumerPorts, 'engine' | 'caller' | 'isFromNode'>
 
-/** Sends the leader a request about the consumer `name` that every release knows. */
+/** Sends the leader a request about the consumer `name`, whose result is its status. */
 export function askConsumer(
   ports: ConsumerPorts,
   name: string,
@@ -25,11 +25,7 @@ export function askConsumer(
   return ask(ports, consumerCommand, { name, request })
 }
 
-/**
- * Sends the leader a request that release 0.5 does not know.
- *
- * @throws STORE_UPGRADE_PENDING from a leader of that release
- */
+/** Sends the leader any other request about it. */
 export function askConsumers<Result = void>(
   ports: AskingPorts,
   name: string,

@@ -135,22 +135,14 @@ export class ConsumerRunner implements Consumer {
     const { name, leaseMs, after } = this.#spec
     const { signal } = this.#stop
     const backoff = { minMs: Math.min(20, leaseMs / 4), maxMs: leaseMs / 4 }
-    const policy = { backoff, steadyMs: leaseMs, isLoggedByLoop: true }
     using retry = new Retry(this.#ports, {
-      ...policy,
+      backoff,
+      steadyMs: leaseMs,
+      isLoggedByLoop: true,
       code: 'STORE_CONSUMER_STALLED',
       details: { consumer: name },
       what: `the consumer ${JSON.stringify(name)} cannot advance`,
       afterMs: Math.max(leaseMs, bounds.outageMs),
-    })
-    // Waiting for an upgrade is reported separately from a stall, because a process of the earlier release
-    // may be running the consumer meanwhile.
-    using upgrade = new Retry(this.#ports, {
-      ...policy,
-      code: 'STORE_UPGRADE_PENDING',
-      details: { consumer: name, reason: 'older-release' },
-      what: `this process cannot take the consumer ${JSON.stringify(name)} before every member is upgraded`,
-      afterMs: bounds.longMs,
     })
     /** The error codes that were logged in the present outage. */
     const logged = new Set<string | undefined>()
@@ -160,7 +152,6 @@ export class ConsumerRunner implements Consumer {
         if (this.#claimant.reads.hasFailed) await this.#standAside()
         const claim = await this.#claimant.claim(false)
         hasClaimed = true
-        upgrade.succeeded()
         const term = this.#claimant.isHolder ? this.#begin(claim) : undefined
         this.#started()
         if (term !== undefined && !signal.aborted) await this.#runTerm(term)
@@ -183,8 +174,7 @@ export class ConsumerRunner implements Consumer {
         if (!logged.has(errorCode(err)))
           logger.warn({ err, consumer: name }, 'a consumer continues from its stored position')
         logged.add(errorCode(err))
-        const awaitsUpgrade = errorCode(err) === 'STORE_UPGRADE_PENDING' && !this.#claimant.isHolder
-        await this.#alarm.sleep((awaitsUpgrade ? upgrade : retry).failed(err))
+        await this.#alarm.sleep(retry.failed(err))
       }
     }
   }
@@ -235,15 +225,14 @@ export class ConsumerRunner implements Consumer {
   async #waitForName(claim: Claim): Promise<void> {
     const { name, leaseMs } = this.#spec
     if (!this.#hasLoggedWait && claim.holder > 0) this.#logWait(claim)
-    // Release 0.5, whose claims have no `queries`, does not serve the checks.
-    const looks = claim.queries !== undefined && leaseMs / 4 > lookMs
+    const looks = leaseMs / 4 > lookMs
     const unwatch = looks ? this.#group.names.watch(name, this.#alarm.ring) : undefined
     await this.#alarm.sleep(leaseMs / 4)
     unwatch?.()
   }
 
   /** Waiting for another process is normal. Only a lease that this node has left behind is a warning. */
-  #logWait({ holder, leaseMs = this.#spec.leaseMs, silence }: Claim): void {
+  #logWait({ holder, leaseMs, silence }: Claim): void {
     const { logger, survey, nodeId } = this.#ports
     const { name: consumer } = this.#spec
     this.#hasLoggedWait = true
@@ -259,7 +248,7 @@ export class ConsumerRunner implements Consumer {
         { consumer, leaseMs },
         `${what} until its holder closes it, or is silent for ${leaseMs} ms`,
       )
-    const waitMs = Math.max(0, Math.ceil(leaseMs - (silence?.ms ?? 0)))
+    const waitMs = Math.max(0, Math.ceil(leaseMs - silence.ms))
     logger.warn(
       { code: 'STORE_CONSUMER_WAITING', consumer, waitMs },
       `${what} ${waitMs} ms for a lease that this node did not release; close the store on SIGTERM to avoid that`,
@@ -272,17 +261,11 @@ export class ConsumerRunner implements Consumer {
    */
   async #warnIfOvertaken({ ports, spec, term, events }: TermParts): Promise<void> {
     const { position, queries, recorded } = term.first
-    if (queries === undefined) return
-    const found = await events
-      .erasures(Math.max(position, queries.startedAt, this.#noticed), 0)
-      .catch((error: unknown) => {
-        // Skip the check if a client's nearest node runs release 0.5, which cannot list erasures.
-        if (errorCode(error) !== 'STORE_UPGRADE_PENDING') throw error
-      })
-    this.#noticed = found?.end ?? this.#noticed
+    const found = await events.erasures(Math.max(position, queries.startedAt, this.#noticed), 0)
+    this.#noticed = found.end
     const isWanted = (typeId: string): boolean =>
       spec.query.some(({ typeIds }) => typeIds.length === 0 || typeIds.includes(typeId))
-    const count = (found?.erasures ?? [])
+    const count = found.erasures
       .filter(({ typeIds }) => typeIds.some(isWanted))
       .reduce((sum, { removed, lastMissed = Infinity }) => {
         const last = recorded === 'same' ? lastMissed : Infinity

@@ -112,8 +112,8 @@ export interface Consumer extends AsyncDisposable {
  * Inspects and changes consumers by name. No call needs a handler or takes a lease. With an `authorization`, a client needs `describe` on
  * the `cluster` for `list`, and `consumerNeeds` for the others.
  *
- * Each can throw what `execute` throws; STORE_CONSUMER_UNKNOWN, except `list` and `remove`; STORE_QUERY_INVALID or STORE_INPUT_INVALID for
- * invalid arguments; and STORE_UPGRADE_PENDING while nodes run release 0.5.
+ * Each can throw what `execute` throws; STORE_CONSUMER_UNKNOWN, except `list` and `remove`; and STORE_QUERY_INVALID or STORE_INPUT_INVALID for
+ * invalid arguments.
  */
 export interface ConsumerManagement {
   /** Every consumer, ordered by name. It includes each change that was committed before the call. */

@@ -57,7 +57,7 @@ export class Consumers {
     const { meter, clock } = this.#ports
     if (meter === undefined || this.#isEnded) return
     const set = (lagMs: number | undefined): void => {
-      // A leader of release 0.5 records no query, so only the holder knows that lag.
+      // The stored positions give no lag for a query that this node cannot read.
       const own = Array.from(this.#running.keys(), (runner) => runner.lagMs)
       if (isSet || lagMs !== undefined) meter.set('store_consumer_lag_ms', Math.max(lagMs ?? 0, ...own))
       this.measure(stored, isSet || lagMs !== undefined)

@@ -207,8 +207,7 @@ export class Intake {
   #placed(event: StoredEvent | undefined): Placed {
     const place = event && this.#placer.placeOf(event)
     if (place !== undefined && !('cause' in place)) return { ...place, isKnown: true }
-    // A time before the event's own tells a holder of release 0.6 that the deadline is unknown.
-    return { dueMs: Math.max(0, Math.ceil(event?.timeMs ?? 0) - 1), isKnown: false }
+    return { dueMs: Math.ceil(event?.timeMs ?? 0), isKnown: false }
   }
 
   #add(offset: number, { key, dueMs, isKnown }: Placed, parking?: 'parked' | 'due'): void {

@@ -1,4 +1,3 @@
-import type { StoreError } from '../../../errors.ts'
 import { type ConsumerPorts, type ConsumerSpec, isOutage } from './consumer-spec.ts'
 
 /**
@@ -38,17 +37,6 @@ export class ReadCheck {
     void this.read()
       .catch(() => undefined)
       .then(() => (this.#isReading = false))
-  }
-
-  /** The offset of the store, which a node of any release can tell. */
-  async presentOffset(): Promise<number> {
-    const request = { query: this.#spec.requested, after: 0, until: Infinity, limit: 1, waitMs: 0 }
-    return this.#ports.reader.page({ ...request, backwards: true, isLinearizable: true }, this.#signal).then(
-      ({ end }) => end,
-      // The history begins at the present offset, which the error carries.
-      (error: StoreError) =>
-        error.code === 'STORE_HISTORY_GONE' ? (error.details['offset'] as number) : Promise.reject(error),
-    )
   }
 
   /**

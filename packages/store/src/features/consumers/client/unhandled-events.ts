@@ -105,7 +105,7 @@ export class UnhandledEvents {
     return most
   }
 
-  /** Reports an event that keeps failing in this process. The store records the failure too, unless its leader runs release 0.5. */
+  /** Reports an event that keeps failing in this process. The store records the failure too. */
   trouble(consumer: string): Trouble | undefined {
     for (const { offset, offsets, failures, term, calls } of this.#all.values())
       if (failures > 0 && term.isActive)
