@@ -55,8 +55,6 @@ const operations = {
   /** Starts the consumer that both releases run. */
   start: async () => void (shared ??= await start('shared', {})),
   stop: async () => void (await shared?.close(), (shared = undefined)),
-  /** Whether its release has keys and pauses. */
-  hasOptions: async () => 'consumers' in store,
   startKeyed: async () => void (keyed ??= await start('keyed', { key: () => 'all' })),
   stopKeyed: async () => void (await keyed?.close(), (keyed = undefined)),
   pause: () => store.consumers.pause('shared'),

@@ -1,6 +1,5 @@
 import { chmodSync } from 'node:fs'
 import { join } from 'node:path'
-import { errorCode } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { eventually, Process } from '@quorate/testkit'
 import { startPostgresql } from '@quorate/testkit/postgresql'
@@ -19,7 +18,7 @@ type Name = keyof typeof calls
 
 const head = join(import.meta.dirname, '..', '..')
 
-/** Upgrades three processes that share a consumer. While they are mixed, each holds it in turn, under each leader. If the older release has keys, they also share a consumer with one, and are rolled back. */
+/** Upgrades three processes that share a consumer. While they are mixed, each holds it in turn, under each leader. They also share a consumer with a key, and are rolled back. */
 async function runUpgrade({
   from,
   log,
@@ -41,8 +40,7 @@ async function runUpgrade({
         node.restart({ ...common, id: index + 1, path: join(directory, `data-${index}`) }),
       ),
     )
-    const hasOptions = await nodes[0]!.call('hasOptions')
-    const names: readonly Name[] = hasOptions ? ['shared', 'keyed'] : ['shared']
+    const names: readonly Name[] = ['shared', 'keyed']
     for (const node of nodes) for (const name of names) await persist(node, calls[name].start)
     for (const [index, node] of nodes.entries()) {
       await placeAndAwait(node, 'shared')
@@ -60,17 +58,13 @@ async function runUpgrade({
               violations.push('another release than the holder has handled an event')
           handovers += 1
         }
-        const outcome = await node.call('pause').then(() => 'accepted', errorCode)
-        if (hasOptions) await persist(node, 'resume')
-        else if (outcome === 'accepted') violations.push('a pause was accepted beside an older process')
+        for (const call of ['pause', 'resume'] as const) await persist(node, call)
       }
-      if (!hasOptions && (await persist(node, 'books')).handled.some(({ consumer }) => consumer === 'keyed'))
-        violations.push('a consumer with a key ran beside an older process')
     }
     for (const call of ['pause', 'resume'] as const) await persist(nodes[0]!, call)
     await placeAndAwait(nodes[0]!, 'shared', 'keyed')
     // Each is killed while it holds both names, so that the older release finds what a takeover has stored.
-    for (const node of hasOptions ? nodes : []) {
+    for (const node of nodes) {
       for (const name of names) await handOver(nodes, node, name)
       await node.restart({ root: old.root, isNew: false })
       for (const name of names) await persist(node, calls[name].start)
@@ -130,9 +124,9 @@ async function persist<Call extends keyof Operations>(
 export const consumerUpgrade = defineCampaign({
   name: 'consumer-upgrade',
   help: `Upgrades three processes that share a consumer, one at a time.
-Fails if an event is missed, repeated or out of order, or if a key or a pause works beside a process that lacks them.`,
+Fails if an event is missed, repeated or out of order.`,
   flags: {
-    from: fromFlag('9bc87017'),
+    from: fromFlag('999d093f'),
     log: choice(['quorum', 'postgresql'], 'what keeps the log'),
     nodes: ignored(3),
     minutes: ignored(1),

@@ -1,7 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { errorCode } from '@quorate/base'
 import { freeAddress, type SeededRandom, seededRandom } from '@quorate/base/testing'
 import { eventually, Process, until } from '@quorate/testkit'
 import { type PostgresqlServer, startPostgresql } from '@quorate/testkit/postgresql'
@@ -90,7 +89,6 @@ class Campaign {
     const events = await this.#check('the end')
     await this.#checkBackup(backupFile, events.slice(0, backupOffset))
     await this.#checkSubscriber(events)
-    await this.#switchOnBesideOld()
     const figures = {
       events: events.length,
       'acknowledged writes': this.#writers.acknowledged.length,
@@ -127,11 +125,12 @@ class Campaign {
   async #upgrade(places: readonly Place[]): Promise<void> {
     const root = this.#options.oldRoot
     await Promise.all(this.#nodes.map((node, index) => node.restart({ root, place: places[index]! })))
-    for (const node of this.#nodes) {
-      await this.#killSome(1)
-      if (node === this.#nodes[2]) await this.#assertUpgradePending(this.#nodes[0]!)
-      await node.restart({ root: ownRoot, wantsHistory: node === this.#nodes[0] })
-    }
+    await this.#killSome()
+    // Such a release cannot share a cluster with this one.
+    await Promise.all(this.#nodes.map((node) => node.kill()))
+    await Promise.all(
+      this.#nodes.map((node) => node.restart({ root: ownRoot, wantsHistory: node === this.#nodes[0] })),
+    )
     await eventually('the history is on', () => this.#nodes[1]!.call('read', []))
     this.#writers.hasKeys = true
     // From here on, no process has the option.
@@ -139,28 +138,6 @@ class Campaign {
     await this.#nodes[2]!.kill()
     await this.#assertRefusesOld(places[2]!)
     await this.#nodes[2]!.restart()
-  }
-
-  /** On PostgreSQL, the history is switched on only when the last process of the old release has stopped. */
-  async #switchOnBesideOld(): Promise<void> {
-    const [old, upgraded] = this.#nodes as [Node, Node]
-    const place = { connection: this.#connection, name: 'mixed' }
-    await old.restart({ root: this.#options.oldRoot, place })
-    await old.call('pay', 1)
-    await upgraded.restart({ place, wantsHistory: true })
-    await this.#assertUpgradePending(upgraded)
-    await old.kill()
-    await eventually('the history is on', async () => (await upgraded.call('read', [])).join() === '1:1')
-  }
-
-  async #assertUpgradePending(node: Node): Promise<void> {
-    await until(async () => {
-      const code = await node.call('read', []).then(() => 'no error', errorCode)
-      if (code === 'STORE_NO_LEADER' || code === 'STORE_INDEX_PENDING') return false
-      if (code !== 'STORE_UPGRADE_PENDING')
-        this.#violations.push(`beside the old release, a read got ${code}`)
-      return true
-    })
   }
 
   async #assertRefusesOld(place: Place): Promise<void> {

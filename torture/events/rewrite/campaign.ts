@@ -12,7 +12,7 @@ const eventsPerCommand = 10
 const patient = { timeoutMs: 1_800_000, maxPauseMs: 1_000 }
 const often = { ...patient, maxPauseMs: 100 }
 
-/** Upgrades a history that `oldRoot` wrote node by node, and then gives it a new tag, under writes and with a kill of the leader. */
+/** Upgrades a history that `oldRoot` wrote, and then gives it a new tag, under writes and with a kill of the leader. */
 export async function runRewrite(
   { oldRoot, directory, seed, report }: EventsOptions,
   events: number,
@@ -77,11 +77,14 @@ export async function runRewrite(
     (await statuses()).every((each) => ![undefined, generation].includes(each.generation) && !each.remaining)
   /** Odd while a node restarts and catches up. */
   let restarts = 0
-  const restart = async (node: Process<Operations, Task>, change?: Partial<Task>): Promise<void> => {
+  const restart = async (
+    group: readonly Process<Operations, Task>[],
+    change?: Partial<Task>,
+  ): Promise<void> => {
     restarts += 1
-    if (change !== undefined) await node.call('close')
-    await node.restart(change)
-    await eventually('the node has caught up', () => node.call('barrier'), patient)
+    if (change !== undefined) for (const node of group) await node.call('close')
+    await Promise.all(group.map((node) => node.restart(change)))
+    for (const node of group) await eventually('the node has caught up', () => node.call('barrier'), patient)
     restarts += 1
   }
   for (const [name, change, tag, every] of stages) {
@@ -97,14 +100,16 @@ export async function runRewrite(
       }),
     ])
     try {
-      for (const node of nodes) await restart(node, change)
+      // A release without stored tags cannot share a cluster with this one.
+      if (name === 'upgrade') await restart(nodes, change)
+      else for (const node of nodes) await restart([node], change)
       figures[`${name}: seconds to restart the nodes`] = secondsSince(beganMs)
       const isHalfway = async (): Promise<boolean> =>
         (await statuses()).some(({ remaining }) => remaining > 0 && remaining < events / 2)
       await eventually('half is rewritten', async () => (await isHalfway()) || isRewritten(), often)
       const leader = (await statuses()).findIndex(({ isLeader }) => isLeader)
       figures[`${name}: offsets left at the leader's kill`] = (await statuses())[0]!.remaining
-      await restart(nodes[leader] ?? random.pick(nodes))
+      await restart([nodes[leader] ?? random.pick(nodes)])
       await eventually('every node serves the rewritten history', isRewritten, often)
       figures[`${name}: seconds`] = secondsSince(beganMs)
       await eventually('the index is current', async () => (generation = (await statuses())[0]!.generation))
