@@ -1,4 +1,4 @@
-import { type Logger, type Offset } from '@quorate/base'
+import type { Logger, Offset } from '@quorate/base'
 import { doubtedReplicas, lacksCompleteReplica } from '@quorate/controller/internal'
 import type { ControllerChannel } from '../controller-channel.ts'
 import type { PartitionName } from '../delta-applier/local-partitions.ts'

@@ -12,20 +12,16 @@ const preview = z
   .object({ text: z.string(), isHex: z.boolean(), bytes: count, isCut: z.boolean() })
   .nullable()
 
-/** @param responses - one for each version */
 function api<Request, Response>(
   key: number,
   name: string,
   request: z.ZodType<Request>,
-  ...responses: readonly z.ZodType<Response>[]
+  response: z.ZodType<Response>,
 ): Api<Addressed<Request>, Response> {
   return defineApi({
     key,
     name,
-    versions: responses.map((response) => ({
-      request: z.object({ clusterId: z.string(), body: request }),
-      response,
-    })),
+    versions: [{ request: z.object({ clusterId: z.string(), body: request }), response }],
   })
 }
 
@@ -82,19 +78,23 @@ const describedGroup = z.object({
   ),
   /** The group has more partitions than were requested. */
   isPartial: z.boolean(),
+  type: z.enum(['classic', 'consumer']),
 })
-/** Brokers that know only version 0 have only classic groups. */
-const typedGroup = describedGroup.extend({ type: z.enum(['classic', 'consumer']).optional() })
-export type DescribedGroup = z.output<typeof typedGroup>
+export type DescribedGroup = z.output<typeof describedGroup>
 
-/** Those of the groups that the broker coordinates. Version 1 adds `type`. */
-export const describeGroupsApi = api<{ groupIds: string[]; maxPartitions: number }, DescribedGroup[]>(
-  1_043,
-  'ConsoleDescribeGroups',
-  z.object({ groupIds: z.array(groupId).max(100), maxPartitions: count.max(maxPartitionsInRequest) }),
-  z.array(describedGroup),
-  z.array(typedGroup),
-)
+/** Those of the groups that the broker coordinates. */
+export const describeGroupsApi: Api<
+  Addressed<{ groupIds: string[]; maxPartitions: number }>,
+  DescribedGroup[]
+> = {
+  ...api(
+    1_043,
+    'ConsoleDescribeGroups',
+    z.object({ groupIds: z.array(groupId).max(100), maxPartitions: count.max(maxPartitionsInRequest) }),
+    z.array(describedGroup),
+  ),
+  minVersion: 1,
+}
 
 /** The permissions that `consoleHandlers` require, by API key: `clusterAction` on the cluster. */
 export const consoleNeeds: ReadonlyMap<number, NeedsOf> = new Map(

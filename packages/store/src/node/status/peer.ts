@@ -1,4 +1,4 @@
-import { type Clock } from '@quorate/base'
+import type { Clock } from '@quorate/base'
 import { decodeReadiness, encodeWatchQuestion } from '../../protocol/messages/status-message.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Readiness } from '../../protocol/status.ts'

@@ -21,9 +21,8 @@ export const advanceSchema = z.object({
   readAt: z.int().nonnegative().exactOptional(),
   /**
    * The handler's command commits the advance only if it writes. Otherwise its result begins with
-   * {@link uncommitted}.
+   * {@link uncommitted}. It is always set for such a command, because a leader of release 0.13 expects it.
    */
-  /** Always true in a handler's command. A leader of release 0.13 expects it. */
   needsWrite: z.boolean().exactOptional(),
   /** `from` and `offset` are positions of the catch-up. */
   isCatchUp: z.boolean().exactOptional(),
