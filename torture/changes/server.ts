@@ -2,7 +2,8 @@
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
-import { localOrdering, openStore } from '@quorate/store'
+import { openStore } from '@quorate/store'
+import { localOrdering } from '@quorate/store/internal'
 import { definition, type NodeReport } from './definition.ts'
 
 let errors = 0

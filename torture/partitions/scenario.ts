@@ -1,6 +1,7 @@
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { backgroundClock, silentLogger } from '@quorate/base'
+import { silentLogger } from '@quorate/base'
+import { backgroundClock } from '@quorate/base/internal'
 import { createLogSet } from '@quorate/log'
 import { type Disk, systemDisk } from '../../packages/broker/src/storage/files/disk.ts'
 import type { FileStorageOptions } from '../../packages/broker/src/storage/files/file-storage.ts'

@@ -40,7 +40,7 @@ const operations = {
   pay: (key: string) => caller.execute.pay({ key, cents: 4 }, { idempotencyKey: key }),
   /** Makes this voter the leader. */
   async lead(): Promise<void> {
-    if (node!.members.view().leaderId !== id) await node!.members.transferLeadership(id!)
+    if (node!.members.view().leaderId !== id) await node!.members.transferLeadership(id)
   },
   /** The rows and the keys of the events on this node. */
   async contents() {

@@ -1,13 +1,6 @@
 import { createHash } from 'node:crypto'
-import {
-  backoffMs,
-  errorCode,
-  isInstance,
-  sleep,
-  systemClock,
-  systemRandom,
-  warningLogger,
-} from '@quorate/base'
+import { backoffMs, errorCode, sleep, systemClock, systemRandom } from '@quorate/base'
+import { isInstance, warningLogger } from '@quorate/base/internal'
 import { AwsV4Signer } from 'aws4fetch'
 import { CredentialSource } from './credentials.ts'
 import { ExtraHeaders, type Operation } from './headers.ts'

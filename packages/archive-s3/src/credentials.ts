@@ -1,4 +1,5 @@
-import { type Clock, isInstance, raceSignal } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { isInstance, raceSignal } from '@quorate/base/internal'
 import { assertCredentials, type S3Credentials, type S3Options } from './options.ts'
 
 /** Milliseconds before their expiration at which credentials are renewed, as in the AWS SDK. */

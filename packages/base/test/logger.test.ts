@@ -1,5 +1,6 @@
 import t from 'tap'
-import { childLogger, type Logger } from '../src/index.ts'
+import type { Logger } from '../src/index.ts'
+import { childLogger } from '../src/logger.ts'
 
 t.test('a child adds its fields to every line, and a line can override them', async (t) => {
   const lines: object[] = []

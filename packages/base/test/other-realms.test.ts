@@ -1,6 +1,7 @@
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
-import { errorCode, isInstance } from '../src/index.ts'
+import { errorCode } from '../src/index.ts'
+import { isInstance } from '../src/is-instance.ts'
 
 t.test('instances of built-in classes are recognised across realms', async (t) => {
   for (const [source, type] of [

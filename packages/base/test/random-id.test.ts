@@ -1,5 +1,5 @@
 import t from 'tap'
-import { randomId } from '../src/index.ts'
+import { randomId } from '../src/random-id.ts'
 import { seededRandom } from '../src/testing/index.ts'
 
 t.test('an id has 128 bits, whatever is drawn', async (t) => {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { withoutStack } from '../src/index.ts'
+import { withoutStack } from '../src/without-stack.ts'
 
 t.test('an error made without its stack has none, and the next one has its own', async (t) => {
   t.notMatch(withoutStack(() => new Error('refused')).stack, /without-stack/)

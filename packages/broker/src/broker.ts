@@ -1,4 +1,5 @@
-import { childLogger, type Logger, randomId } from '@quorate/base'
+import type { Logger } from '@quorate/base'
+import { childLogger, randomId } from '@quorate/base/internal'
 import type { Controller, ControllerImage } from '@quorate/controller'
 import type { Change } from '@quorate/store'
 import type { InternalReader } from '@quorate/store/internal'

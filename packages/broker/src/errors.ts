@@ -1,5 +1,5 @@
-import { errorCode, isInstance } from '@quorate/base'
-import { errorMessage, propertyOf } from '@quorate/base/internal'
+import { errorCode } from '@quorate/base'
+import { errorMessage, isInstance, propertyOf } from '@quorate/base/internal'
 
 export { errorMessage }
 

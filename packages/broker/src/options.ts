@@ -5,7 +5,6 @@ import {
   integer,
   list,
   type Logger,
-  loggerOption,
   number,
   onlyFields,
   optional,
@@ -14,10 +13,10 @@ import {
   systemClock,
   systemRandom,
   text,
-  warningLogger,
   withDefault,
   withMethods,
 } from '@quorate/base'
+import { loggerOption, warningLogger } from '@quorate/base/internal'
 import type { Controller } from '@quorate/controller'
 import { noPort } from '@quorate/controller/internal'
 import type { ChangeReader, Store } from '@quorate/store'

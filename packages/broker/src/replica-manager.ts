@@ -1,14 +1,7 @@
-import {
-  type BackoffLimits,
-  type Clock,
-  limitRepeats,
-  type Logger,
-  raceSignal,
-  type Random,
-  sleep,
-} from '@quorate/base'
-import { maxPayloadBytes } from '@quorate/base/internal'
-import { clusterConfig, type Controller } from '@quorate/controller'
+import { type BackoffLimits, type Clock, type Logger, type Random, sleep } from '@quorate/base'
+import { limitRepeats, maxPayloadBytes, raceSignal } from '@quorate/base/internal'
+import type { Controller } from '@quorate/controller'
+import { clusterConfig } from '@quorate/controller/internal'
 import type { ChangeReader } from '@quorate/store'
 import { Maintenance } from './cleanup/maintenance.ts'
 import { partitionKey, type PartitionName } from './delta-applier/local-partitions.ts'

@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 
 /** Runs tasks one at a time, in the order of the calls. */
 export class Serial {

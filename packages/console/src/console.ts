@@ -1,4 +1,5 @@
-import { type Clock, limitRepeats, type Logger, silentLogger, systemClock } from '@quorate/base'
+import { type Clock, type Logger, silentLogger, systemClock } from '@quorate/base'
+import { limitRepeats } from '@quorate/base/internal'
 import type { Controller } from '@quorate/controller'
 import { type ConsolePages, LiveConsole, type WebConsole } from '@quorate/monitor/internal'
 import type { Store } from '@quorate/store'

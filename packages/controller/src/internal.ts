@@ -3,7 +3,7 @@
  *
  * @packageDocumentation
  */
-export { invalidConfigWarning } from './operations/configs/explain-config.ts'
+export { invalidConfigWarning, explainConfig } from './operations/configs/explain-config.ts'
 export { waitingOf } from './operations/partitions/waiting.ts'
 export { addedReplicas } from './state/added-replicas.ts'
 export { addressOfEndPoint, endPointOfAddress, noPort } from './state/address.ts'
@@ -27,3 +27,8 @@ export {
   takesCopyReports,
 } from './state/balancer-rows.ts'
 export { hasTarget } from './state/reassigning.ts'
+export { ConfigSource, isSecret } from './operations/configs/describe-configs.ts'
+export { clusterConfig } from './operations/configs/effective.ts'
+export { filterFault, findAcls, type AclFilter } from './operations/acls/find-acls.ts'
+export { topicNameFault } from './topic-name.ts'
+export { topicNamed } from './operations/topics/find-topic.ts'

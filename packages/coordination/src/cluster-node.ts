@@ -1,4 +1,5 @@
-import { type Clock, limitRepeats, type Logger, raceSignal, silentLogger, sleep } from '@quorate/base'
+import { type Clock, type Logger, silentLogger, sleep } from '@quorate/base'
+import { limitRepeats, raceSignal } from '@quorate/base/internal'
 import { Refusal } from '@quorate/store'
 import type { Cluster } from './cluster.ts'
 import { Config } from './config/config.ts'

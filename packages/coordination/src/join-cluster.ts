@@ -1,13 +1,5 @@
-import {
-  type Clock,
-  guardedMetrics,
-  type Logger,
-  type Random,
-  randomId,
-  systemClock,
-  systemRandom,
-  warningLogger,
-} from '@quorate/base'
+import { type Clock, type Logger, type Random, systemClock, systemRandom } from '@quorate/base'
+import { guardedMetrics, randomId, warningLogger } from '@quorate/base/internal'
 import { openStore, type StoreOptions } from '@quorate/store'
 import { z } from 'zod'
 import type { Cluster } from './cluster.ts'

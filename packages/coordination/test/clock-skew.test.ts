@@ -1,6 +1,6 @@
 import { manualClock } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
-import { localOrdering } from '@quorate/store'
+import { localOrdering } from '@quorate/store/internal'
 import t from 'tap'
 import { joinCluster } from '../src/index.ts'
 

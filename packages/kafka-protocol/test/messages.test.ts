@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { array, int32, int64, records, string, struct } from '../src/codec/index.ts'
+import { array, struct } from '../src/codec/composites.ts'
+import { int32, int64, records, string } from '../src/codec/primitives.ts'
 import { messageCodecs, recordedFrames } from './oracle/message-codecs.ts'
 
 const lines = readFileSync(recordedFrames, 'utf8').trim().split('\n')

@@ -1,4 +1,5 @@
-import { errorCode, limitRepeats, type Logger, sleep } from '@quorate/base'
+import { errorCode, type Logger, sleep } from '@quorate/base'
+import { limitRepeats } from '@quorate/base/internal'
 import type { Broker, EndPoint } from '@quorate/broker'
 import type { Controller } from '@quorate/controller'
 import { type HandledApi, type RpcContext, RpcError } from '@quorate/transport'

@@ -5,7 +5,6 @@ import {
   integer,
   list,
   type Logger,
-  loggerOption,
   matching,
   onlyFields,
   optional,
@@ -17,6 +16,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
+import { loggerOption } from '@quorate/base/internal'
 import type { Controller } from '@quorate/controller'
 import type { Store } from '@quorate/store'
 import type { LoginMechanism } from '@quorate/transport'

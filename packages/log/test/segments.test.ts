@@ -1,6 +1,7 @@
 import t from 'tap'
 import type { Test } from 'tap'
-import { createLog, divergenceOffset, openLog } from '../src/index.ts'
+import { createLog, openLog } from '../src/index.ts'
+import { divergenceOffset } from '../src/format/epochs.ts'
 import type { Log, OpenLogOptions } from '../src/index.ts'
 import { FaultyDatabase } from './faulty-database.ts'
 

@@ -1,5 +1,6 @@
 import { type Batch, encodedBytes } from '@quorate/base'
-import { decodeBatches, encodeBatchesInto, encodeBatchPieces } from '@quorate/log'
+import { decodeBatches } from '@quorate/log'
+import { encodeBatchesInto, encodeBatchPieces } from '@quorate/log/internal'
 import type { BodyCodec } from '@quorate/transport'
 import { endpointsSchema } from './endpoints.ts'
 import type { Endpoints, FetchResponse } from '@quorate/raft'

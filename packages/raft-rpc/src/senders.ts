@@ -1,5 +1,6 @@
 import type { NodeId, RaftRequest } from '@quorate/raft'
-import { anonymous, type Peer, type Principal, type RpcContext, RpcError } from '@quorate/transport'
+import { type Peer, type Principal, type RpcContext, RpcError } from '@quorate/transport'
+import { anonymous } from '@quorate/transport/internal'
 import type { QuorumHooks } from '@quorate/base/internal'
 
 /** The claimed sender of a request. */

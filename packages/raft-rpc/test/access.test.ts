@@ -1,4 +1,5 @@
-import { anonymous, type RpcContext } from '@quorate/transport'
+import type { RpcContext } from '@quorate/transport'
+import { anonymous } from '@quorate/transport/internal'
 import type { FetchResponse, RaftRequest } from '@quorate/raft'
 import t from 'tap'
 import { quorumNeeds, rpcTransport } from '../src/index.ts'

@@ -4,9 +4,8 @@
  * @packageDocumentation
  */
 export { InvariantError } from '@quorate/base'
-export { maxAttachmentBytes } from './attachments.ts'
 export type { AttachmentHandler, Attachments } from './attachments.ts'
-export { ControlRecordType, isControlBatch } from './core/control-records.ts'
+export { isControlBatch } from './core/control-records.ts'
 export type {
   ControlRecord,
   LeaderChangeRecord,
@@ -16,8 +15,7 @@ export type {
 export { RaftError } from './errors.ts'
 export type { RaftErrorCode } from './errors.ts'
 export type * from './messages.ts'
-export { maxNodeId } from './messages.ts'
-export { raftMetrics, roleNumbers } from './metrics.ts'
+export { raftMetrics } from './metrics.ts'
 export type { RaftGauge, RaftMetricDescription, RaftMetrics } from './metrics.ts'
 export { anonymousObserver } from './options.ts'
 export type { RaftOptions, RaftTuning, ReadLeaseOptions } from './options.ts'
@@ -53,9 +51,6 @@ export type {
   Vote,
 } from '@quorate/base'
 export type * from './proposal.ts'
-export { proposalsIn } from './driver/proposals/proposals-in.ts'
-export { readPreamble } from './driver/snapshots/preamble.ts'
-export type { SnapshotContents, SnapshotPreamble } from './driver/snapshots/preamble.ts'
 export type { SessionId, SessionSequence } from './proposal.ts'
 export type { RaftStatus, ReplicaStatus, RoleChange, RoleName, VoterChangeStatus } from './status.ts'
 export { recoverAsSingleVoter } from './recovery/recover-as-single-voter.ts'

@@ -1,6 +1,6 @@
 import type { Batch, Epoch, Offset, SnapshotId } from '@quorate/base'
 
-/** The id of a voter or observer, from 0 to {@link maxNodeId}, unique in the cluster. */
+/** The id of a voter or observer, from 0 to 2^31 − 1, unique in the cluster. */
 export type NodeId = number
 
 /** The largest node id that logs and messages can hold. */

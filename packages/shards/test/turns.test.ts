@@ -1,4 +1,5 @@
-import { afterOthers, systemClock } from '@quorate/base'
+import { systemClock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import t, { type Test } from 'tap'
 import { StorageCalls, type StorageMethod } from '../src/replica/storage-calls.ts'
 

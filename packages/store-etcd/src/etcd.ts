@@ -1,7 +1,6 @@
 import {
   type Check,
   checkedOptions,
-  childLogger,
   fields,
   flag,
   integer,
@@ -9,11 +8,10 @@ import {
   matching,
   optional,
   text,
-  warningLogger,
   withDefault,
 } from '@quorate/base'
+import { childLogger, redact, warningLogger } from '@quorate/base/internal'
 import { type Ordering, sharedOrdering, type SharedOrderingOptions } from '@quorate/store'
-import { redact } from '@quorate/base/internal'
 import { type EtcdAccess, EtcdClient } from './client.ts'
 import { EtcdLog } from './etcd-log.ts'
 

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { raceSignal } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { Deadline } from './deadline.ts'
 import { connect, type PostgresqlClient, type PostgresqlPool } from './pool.ts'
 

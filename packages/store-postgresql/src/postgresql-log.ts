@@ -1,12 +1,6 @@
 import { once } from 'node:events'
-import {
-  assertInvariant,
-  errorCode,
-  type Logger,
-  type Random,
-  systemClock,
-  systemRandom,
-} from '@quorate/base'
+import { errorCode, type Logger, type Random, systemClock, systemRandom } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import {
   type EntryName,
   type LogEntry,

@@ -1,4 +1,5 @@
-import { type Clock, defer, type Random } from '@quorate/base'
+import type { Clock, Random } from '@quorate/base'
+import { defer } from '@quorate/base/internal'
 
 /**
  * The delay of a frame. A number is exact. Otherwise it is exponential above `minMs` with mean `meanMs`, which reorders frames.

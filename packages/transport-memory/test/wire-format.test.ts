@@ -1,4 +1,5 @@
-import { afterOthers, systemClock as clock, systemRandom as random } from '@quorate/base'
+import { systemClock as clock, systemRandom as random } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import {
   type Api,
   handle,

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { AcceptedConnections, type PeerIdentity } from '@quorate/transport'
 import { ServerConnection, type ServerSettings } from './server-connection.ts'
 import { peerIdentity } from './tls/identity.ts'

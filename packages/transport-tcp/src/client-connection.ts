@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { RequestingEnd, TransportError } from '@quorate/transport'
 import type { Address, Connection } from '@quorate/transport'
 import { connect, type Socket, type TcpNetConnectOpts } from 'node:net'

@@ -1,4 +1,5 @@
-import { FrameKind, isFrameKind, TransportError } from '@quorate/transport'
+import { FrameKind, TransportError } from '@quorate/transport'
+import { isFrameKind } from '@quorate/transport/internal'
 import { COVERED_HEADER_BYTES, type Framing, HEADER_BYTES, LENGTH_BYTES } from './frame.ts'
 
 const NOTHING = new Uint8Array(0)

@@ -1,5 +1,5 @@
 import type { Writable } from 'node:stream'
-import { defer } from '@quorate/base'
+import { defer } from '@quorate/base/internal'
 import type { FrameKind, OutgoingFrame } from '@quorate/transport'
 import { COVERED_HEADER_BYTES, HEADER_BYTES, LENGTH_BYTES } from './frame.ts'
 

@@ -4,7 +4,6 @@ import {
   type Clock,
   integer,
   type Logger,
-  loggerOption,
   matching,
   number,
   onlyFields,
@@ -14,6 +13,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
+import { loggerOption } from '@quorate/base/internal'
 import type { ControlledConnection, FlowControl } from './flow-control.ts'
 import type { Framing } from './frame.ts'
 import { type TlsOptions, tlsOptions } from './tls/options.ts'

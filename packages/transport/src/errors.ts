@@ -1,4 +1,5 @@
-import { errorCode, isInstance } from '@quorate/base'
+import { errorCode } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 
 /** Codes of {@link TransportError}; docs/reference/errors/transport.md says what to do about each. */
 export type TransportErrorCode =

@@ -9,3 +9,8 @@ export { type GateLimits, gateLimits, largeResultBytes } from './backpressure/li
 export { type ResponseGate, responseGate, responseGateOf } from './backpressure/response-gate.ts'
 export { ResponseTurns } from './backpressure/response-turns.ts'
 export { unsupportedRelease } from './rpc/unsupported-release.ts'
+export { anonymous } from './rpc/principal.ts'
+export { apiVersions } from './rpc/api-versions.ts'
+export { authenticateApi } from './rpc/authentication.ts'
+export { isFrameKind } from './exchange/frame-kind.ts'
+export { missingNeed } from './rpc/authorization.ts'

@@ -2,16 +2,8 @@ import assert from 'node:assert/strict'
 import { cpSync, existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { createLog, openLog, openSnapshots } from '@quorate/log'
-import {
-  command,
-  event,
-  localOrdering,
-  openStore,
-  projection,
-  type Store,
-  type StoreOptions,
-  table,
-} from '@quorate/store'
+import { command, event, openStore, projection, type Store, type StoreOptions, table } from '@quorate/store'
+import { localOrdering } from '@quorate/store/internal'
 import { z } from 'zod'
 import type { Fixture } from './fixture.ts'
 import { observed, onDay } from './observed.ts'

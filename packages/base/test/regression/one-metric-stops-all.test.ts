@@ -1,5 +1,6 @@
 import t from 'tap'
-import { guardedMetrics, silentLogger } from '../../src/index.ts'
+import { silentLogger } from '../../src/index.ts'
+import { guardedMetrics } from '../../src/guarded-metrics.ts'
 
 /** A guarded sink that throws for every name but `known`. */
 function guarded() {

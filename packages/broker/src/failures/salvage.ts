@@ -4,12 +4,12 @@ import {
   flag,
   list,
   type Logger,
-  loggerOption,
   onlyFields,
   optional,
   text,
   withDefault,
 } from '@quorate/base'
+import { loggerOption } from '@quorate/base/internal'
 import { decodeCheckpoint, encodeCheckpoint, neverCleaned, usedOffset } from '../partition/checkpoint.ts'
 import { parseLogName } from '../partition/log-name.ts'
 import { onThisMachine } from '../storage/disk-storage.ts'

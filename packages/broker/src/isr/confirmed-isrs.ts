@@ -1,4 +1,5 @@
-import { limitRepeats, type Logger } from '@quorate/base'
+import type { Logger } from '@quorate/base'
+import { limitRepeats } from '@quorate/base/internal'
 import type { Controller, ControllerImage } from '@quorate/controller'
 import type { Change, ChangeReader } from '@quorate/store'
 import { inTurns } from '../delta-applier/in-turns.ts'

@@ -1,4 +1,5 @@
-import { backoffMs, errorCode, raceSignal, sleep } from '@quorate/base'
+import { backoffMs, errorCode, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { BackoffLimits, Clock, Logger, Random } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
 import { type Change, type ChangeReader, type Image, Refusal } from '@quorate/store'

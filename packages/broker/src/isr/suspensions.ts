@@ -5,11 +5,11 @@ import {
   integer,
   onlyFields,
   optional,
-  raceSignal,
   text,
   withDefault,
   withMethods,
 } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { OfflineDirectory } from '@quorate/controller'
 import {
   directoryOf,

@@ -8,7 +8,8 @@
  * | `reading` | the readers have not processed the first `offset` records | ended, `given-up` |
  * | `given-up` | every heartbeat asks for a fencing; `offset` is absent until a barrier has confirmed the image | ended |
  */
-import { assertInvariant, type Offset } from '@quorate/base'
+import type { Offset } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 
 /** One wait for the readers. */
 export type CatchUp = {

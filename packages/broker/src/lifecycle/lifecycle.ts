@@ -1,4 +1,5 @@
-import { assertInvariant, InvariantError, type Offset } from '@quorate/base'
+import { InvariantError, type Offset } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import {
   begin,
   type CatchUp,

@@ -1,4 +1,5 @@
-import { guardedMetrics, type Logger } from '@quorate/base'
+import type { Logger } from '@quorate/base'
+import { guardedMetrics } from '@quorate/base/internal'
 import type { BrokerCounter, BrokerGauge, BrokerMetrics } from './metrics.ts'
 
 /** Reports gauges when their values change, and counters. */

@@ -1,6 +1,6 @@
 import type { Offset } from '@quorate/base'
 import { LogError } from '@quorate/log'
-import { int16, int32, int64, struct, structs } from '@quorate/kafka-protocol/codec'
+import { int16, int32, int64, struct, structs } from '@quorate/kafka-protocol/internal'
 import type { ProducerSnapshot } from './producer-entry.ts'
 import { noProducers } from './producer-states.ts'
 import type { Abort } from './transactions.ts'

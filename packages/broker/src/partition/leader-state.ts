@@ -1,4 +1,5 @@
-import { assertInvariant, type Offset } from '@quorate/base'
+import type { Offset } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { OfflineDirectory } from '@quorate/controller'
 import type { Partition } from '../delta-applier/local-partitions.ts'
 

@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { MemoryLease } from '../memory/memory-pool.ts'
 import type { PartitionResult } from '../partition/failure.ts'
 import type { RequestContext } from './led-replica.ts'

@@ -1,4 +1,4 @@
-import { defer } from '@quorate/base'
+import { defer } from '@quorate/base/internal'
 import type { Replica } from './replica.ts'
 import type { LeadershipChange } from './replicas.ts'
 

@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { tasksInTurn } from '../serial.ts'
 
 /** Each removal syncs a directory. Two leave threads for the journal and for reads. */

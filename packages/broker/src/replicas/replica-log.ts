@@ -1,4 +1,5 @@
-import { type Batch, type EpochStart, nextOffset, type Offset, Turn } from '@quorate/base'
+import { type Batch, type EpochStart, nextOffset, type Offset } from '@quorate/base'
+import { Turn } from '@quorate/base/internal'
 import type { BatchHeader } from '@quorate/kafka-protocol'
 import {
   type CleanerState,

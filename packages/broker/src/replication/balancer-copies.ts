@@ -1,4 +1,5 @@
-import { type Clock, errorCode, type Logger, raceSignal, sleep } from '@quorate/base'
+import { type Clock, errorCode, type Logger, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { rooms, takesCopyReports } from '@quorate/controller/internal'
 import { splitBatches } from '@quorate/kafka-protocol'
 import type { ControllerChannel } from '../controller-channel.ts'

@@ -9,7 +9,7 @@ import { replicaFetchApi } from './replica-fetch-api.ts'
 export const fetchSessions: unique symbol = Symbol('fetchSessions')
 
 /**
- * The RPC handlers with which a broker serves its followers, the coordinators of other brokers and the `storageApis`. Pass them to `serveRpc`, or as `handlers` to `openStore`.
+ * The RPC handlers with which a broker serves its followers, the coordinators of other brokers and the `quorate` command. Pass them to `serveRpc`, or as `handlers` to `openStore`.
  *
  * @param broker - returns what `openBroker` returned, or `undefined` until then: the listener is usually opened first
  */

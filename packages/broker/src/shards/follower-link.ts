@@ -1,14 +1,13 @@
 import {
-  assertInvariant,
   type BackoffLimits,
   backoffMs,
   type Cancel,
   type Clock,
   type Logger,
-  raceSignal,
   type Random,
   sleep,
 } from '@quorate/base'
+import { assertInvariant, raceSignal } from '@quorate/base/internal'
 import { type BrokerErrorCode, errorMessage } from '../errors.ts'
 import type { Serial } from '../serial.ts'
 import type { CopyPlace, CopyQueue } from './copy-queue.ts'

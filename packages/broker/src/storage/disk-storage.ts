@@ -1,17 +1,16 @@
 import { randomInt } from 'node:crypto'
 import { resolve } from 'node:path'
 import {
-  backgroundClock,
   checkedOptions,
   integer,
   type Logger,
-  loggerOption,
   onlyFields,
   optional,
   text,
   withDefault,
   withMethods,
 } from '@quorate/base'
+import { backgroundClock, loggerOption } from '@quorate/base/internal'
 import type { DiskSpace } from '@quorate/log'
 import { errorMessage } from '../errors.ts'
 import { cachedStorage } from './cached-storage.ts'

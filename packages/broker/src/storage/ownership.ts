@@ -1,5 +1,5 @@
 import { errorCode, type Logger, silentLogger } from '@quorate/base'
-import { array, int16, int32, string, struct } from '@quorate/kafka-protocol/codec'
+import { array, int16, int32, string, struct } from '@quorate/kafka-protocol/internal'
 import { BrokerError, isDamage, storageFailed } from '../errors.ts'
 import type { PartitionLog, PartitionStorage } from './partition-log.ts'
 

@@ -1,4 +1,5 @@
-import { afterOthers, type Batch, nextOffset, type Offset } from '@quorate/base'
+import { type Batch, nextOffset, type Offset } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { batchOverheadBytes, payloadBytes } from './batch-list.ts'
 
 interface Entry {

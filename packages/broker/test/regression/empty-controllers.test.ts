@@ -1,7 +1,8 @@
 // Virtual time.
 // Controllers that started empty, with the same cluster id, made shard servers delete every shard.
 import { readFile } from 'node:fs/promises'
-import { closers, silentLogger } from '@quorate/base'
+import { silentLogger } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { type Controller, controller } from '@quorate/controller'
 import { backupStore, moveStore, openStore, restoreStore, type Store } from '@quorate/store'
 import { memoryNetwork } from '@quorate/transport-memory'

@@ -1,5 +1,6 @@
 // A start reads many names in several turns. It then listed a kept log under a name that an operator had removed meanwhile.
-import { afterOthers, silentLogger } from '@quorate/base'
+import { silentLogger } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import t from 'tap'
 import { keptLogs } from '../../src/failures/kept-logs.ts'
 import { SetAsideLogs } from '../../src/failures/set-aside-logs.ts'

@@ -1,7 +1,8 @@
 // Virtual time.
 import { openStore } from '@quorate/store'
 import { controller } from '@quorate/controller'
-import { afterOthers, silentLogger as logger } from '@quorate/base'
+import { silentLogger as logger } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import t, { type Test } from 'tap'
 import { type DeltaPublisher, openBroker } from '../../src/index.ts'
 

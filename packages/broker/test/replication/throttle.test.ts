@@ -1,5 +1,6 @@
 import { silentLogger } from '@quorate/base'
-import { ConfigResource, isSecret } from '@quorate/controller'
+import { ConfigResource } from '@quorate/controller'
+import { isSecret } from '@quorate/controller/internal'
 import t from 'tap'
 import { warnOfInvalidConfigs } from '../../src/observing/invalid-configs.ts'
 import { throttledRate } from '../../src/replication/throttle.ts'

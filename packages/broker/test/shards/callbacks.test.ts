@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { raceSignal, sleep } from '@quorate/base'
+import { sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import t, { type Test } from 'tap'
 import type { DeltaPublisher } from '../../src/index.ts'
 import { Counters } from './counters.ts'

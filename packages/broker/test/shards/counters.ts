@@ -1,4 +1,5 @@
-import { raceSignal, silentLogger, sleep } from '@quorate/base'
+import { silentLogger, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import {
   type DiskLabel,
   openShardServer,

@@ -1,5 +1,6 @@
 // Virtual time.
-import { closers, silentLogger } from '@quorate/base'
+import { silentLogger } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { controller } from '@quorate/controller'
 import { backupStore, openStore, restoreStore } from '@quorate/store'
 import { until } from '@quorate/testkit'

@@ -1,4 +1,5 @@
-import { raceSignal, silentLogger, sleep } from '@quorate/base'
+import { silentLogger, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { waitingOf } from '@quorate/controller/internal'
 import t from 'tap'
 import type { DeltaPublisher } from '../../src/index.ts'

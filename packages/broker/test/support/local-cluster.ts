@@ -1,7 +1,8 @@
 import { manualClock, type ManualClock, seededRandom } from '@quorate/base/testing'
 import { type Controller, defineController, supportedFeatures } from '@quorate/controller'
 import { openMemoryLog } from '@quorate/log/memory'
-import { localOrdering, openStore, type Store, StoreError } from '@quorate/store'
+import { openStore, type Store, StoreError } from '@quorate/store'
+import { localOrdering } from '@quorate/store/internal'
 import type { Partition } from '../../src/index.ts'
 
 /** How the way to the controller is: fine; silent, where calls fail when their time is over; or gone, also for certain. */

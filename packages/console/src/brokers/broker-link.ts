@@ -1,5 +1,6 @@
 import { errorCode } from '@quorate/base'
-import { type ReplicasHealth, storageApis } from '@quorate/broker'
+import type { ReplicasHealth } from '@quorate/broker'
+import { storageApis } from '@quorate/broker/internal'
 import type { ControllerImage } from '@quorate/controller'
 import { ConsoleError } from '@quorate/monitor/internal'
 import type { Api, RpcClient } from '@quorate/transport'

@@ -1,6 +1,7 @@
 import { maxPayloadBytes } from '@quorate/base/internal'
 import type { Replicas } from '@quorate/broker'
-import { type ControllerImage, topicNamed } from '@quorate/controller'
+import type { ControllerImage } from '@quorate/controller'
+import { topicNamed } from '@quorate/controller/internal'
 import { type Api, handle, type HandledApi, RpcError } from '@quorate/transport'
 import {
   type Addressed,

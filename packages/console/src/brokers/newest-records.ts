@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { Fetched, PartitionId, PartitionResult, Replicas } from '@quorate/broker'
 import { KafkaProtocolError, readBatchHeader, RecordCursor } from '@quorate/kafka-protocol'
 import { RpcError } from '@quorate/transport'

@@ -1,12 +1,12 @@
 import {
   AclOperation,
   ConfigResource,
-  isSecret,
   PatternType,
   Permission,
   ResourceType,
   ScramMechanism,
 } from '@quorate/controller'
+import { isSecret } from '@quorate/controller/internal'
 import type { Field } from '../pages.ts'
 
 export type Row = Readonly<Record<string, unknown>>

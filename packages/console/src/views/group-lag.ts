@@ -35,7 +35,7 @@ export async function withLag(
     .map((one): PartitionKey => [one.topicId, one.partition])
   const ends = await endOffsets(keys, sources, warnings)
   return groups.map(({ coordinator, group }) => {
-    const { groupId, type = 'classic', state, members, memberCount, isPartial } = group
+    const { groupId, type, state, members, memberCount, isPartial } = group
     const rows = group.partitions
       .filter(({ topicId }) => names.has(topicId))
       .map(({ topicId, partition, committed, member }): OffsetRow => {

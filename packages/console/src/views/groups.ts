@@ -1,4 +1,4 @@
-import { topicNamed } from '@quorate/controller'
+import { topicNamed } from '@quorate/controller/internal'
 import { ConsoleError, wholeNumber } from '@quorate/monitor/internal'
 import { z } from 'zod'
 import { describeGroupsApi, listGroupsApi, maxListedGroups, maxPartitionsInRequest } from '../brokers/apis.ts'

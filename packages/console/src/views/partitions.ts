@@ -1,5 +1,5 @@
-import { type ControllerImage, type Partition, topicNamed } from '@quorate/controller'
-import { waitingOf } from '@quorate/controller/internal'
+import type { ControllerImage, Partition } from '@quorate/controller'
+import { topicNamed, waitingOf } from '@quorate/controller/internal'
 import { ConsoleError, pageSize, wholeNumber } from '@quorate/monitor/internal'
 import { z } from 'zod'
 import { newestRecordsApi } from '../brokers/apis.ts'

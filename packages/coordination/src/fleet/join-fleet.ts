@@ -1,17 +1,14 @@
 import { randomBytes } from 'node:crypto'
 import {
-  childLogger,
   type Clock,
-  limitRepeats,
   type Logger,
   type LogMethod,
   type Random,
-  randomId,
   silentLogger,
   systemClock,
   systemRandom,
-  warningLogger,
 } from '@quorate/base'
+import { childLogger, limitRepeats, randomId, warningLogger } from '@quorate/base/internal'
 import type { Definition, Fields, Scope, Store, StoreClient, StorePart } from '@quorate/store'
 import { z } from 'zod'
 import type { Hold } from '../locks/hold.ts'

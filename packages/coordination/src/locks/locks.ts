@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { errorCode, raceSignal } from '@quorate/base'
+import { errorCode } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { CoordinationError } from '../errors.ts'
 import { checkName } from '../names.ts'
 import type { Hold } from './hold.ts'

@@ -1,4 +1,4 @@
-import { Turn } from '@quorate/base'
+import { Turn } from '@quorate/base/internal'
 import { Refusal } from '@quorate/store'
 import type { CoordinationStore } from '../coordination-store.ts'
 import { CoordinationError } from '../errors.ts'

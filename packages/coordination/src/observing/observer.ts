@@ -1,5 +1,6 @@
 import { channel } from 'node:diagnostics_channel'
-import { type Clock, defer } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { defer } from '@quorate/base/internal'
 import type { CoordinationMetrics } from './metrics.ts'
 
 /** A lock of an instance; `name` is as in `queues()`. */

@@ -1,6 +1,7 @@
 import { manualClock } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
-import { again, command, localOrdering, openStore } from '@quorate/store'
+import { again, command, openStore } from '@quorate/store'
+import { localOrdering } from '@quorate/store/internal'
 import t from 'tap'
 import { addUnit, fleet } from '../../src/index.ts'
 

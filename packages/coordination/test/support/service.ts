@@ -1,6 +1,7 @@
 import { manualClock, type ManualClock, seededRandom } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
-import { localOrdering, openStore, StoreError } from '@quorate/store'
+import { openStore, StoreError } from '@quorate/store'
+import { localOrdering } from '@quorate/store/internal'
 import { ClusterNode } from '../../src/cluster-node.ts'
 import type { Cluster } from '../../src/cluster.ts'
 import type { ConfigSchemas } from '../../src/config/schemas.ts'

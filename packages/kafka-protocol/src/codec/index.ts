@@ -3,9 +3,7 @@
  *
  * @packageDocumentation
  */
-export { defineKafkaApi, dialectOf } from './api.ts'
 export type { KafkaApi, KafkaRequest, KafkaResponse } from './api.ts'
-export { array, struct, structs } from './composites.ts'
 export type { DecodedStruct, EncodableStruct, Fields, Struct } from './composites.ts'
 export type { Decoded, Encodable, Field } from './field.ts'
 export {
@@ -16,18 +14,3 @@ export {
   encodeResponse,
 } from './frames.ts'
 export type { RequestHeader } from './frames.ts'
-export {
-  bool,
-  bytes,
-  float64,
-  int8,
-  int16,
-  int32,
-  int64,
-  records,
-  string,
-  uint16,
-  uuid,
-  zeroUuid,
-} from './primitives.ts'
-export type { Dialect } from './reader.ts'

@@ -1,4 +1,5 @@
-import { ConfigResource, ConfigSource, type DescribedConfig, explainConfig } from '@quorate/controller'
+import { ConfigResource, type DescribedConfig } from '@quorate/controller'
+import { ConfigSource, explainConfig } from '@quorate/controller/internal'
 import type { KafkaResponse } from '@quorate/kafka-protocol/codec'
 import type { DescribeConfigs } from '@quorate/kafka-protocol/messages'
 import { staticSource } from './static-configs.ts'

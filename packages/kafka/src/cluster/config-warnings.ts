@@ -1,5 +1,6 @@
 import type { Logger } from '@quorate/base'
-import { ConfigOperation, explainConfig, isSecret } from '@quorate/controller'
+import { ConfigOperation } from '@quorate/controller'
+import { explainConfig, isSecret } from '@quorate/controller/internal'
 
 interface ConfigChange {
   readonly name: string

@@ -1,4 +1,5 @@
-import { ConfigSource, type Controller, type DescribedConfig } from '@quorate/controller'
+import type { Controller, DescribedConfig } from '@quorate/controller'
+import { ConfigSource } from '@quorate/controller/internal'
 import type { Image } from '@quorate/store'
 import type { Settings } from '../settings.ts'
 import { listenerNameOf } from './end-points.ts'

@@ -1,4 +1,5 @@
-import { type Controller, topicNamed } from '@quorate/controller'
+import type { Controller } from '@quorate/controller'
+import { topicNamed } from '@quorate/controller/internal'
 import type { Image } from '@quorate/store'
 
 /** Every Produce request looks up its topics twice, and an index lookup costs as much as decoding the request. */

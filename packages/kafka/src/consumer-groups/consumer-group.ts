@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { Assignment } from '../assignors/assignor.ts'
 import type { ConsumerStep } from './context.ts'
 import { bytesOfNames } from './limits.ts'

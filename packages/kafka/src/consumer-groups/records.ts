@@ -1,15 +1,5 @@
-import {
-  array,
-  type Decoded,
-  type Field,
-  int8,
-  int32,
-  int64,
-  string,
-  struct,
-  structs,
-  uuid,
-} from '@quorate/kafka-protocol/codec'
+import type { Decoded, Field } from '@quorate/kafka-protocol/codec'
+import { array, int8, int32, int64, string, struct, structs, uuid } from '@quorate/kafka-protocol/internal'
 
 const groupKey = struct({ groupId: string })
 const memberKey = struct({ groupId: string, memberId: string })

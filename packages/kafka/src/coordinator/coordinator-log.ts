@@ -1,4 +1,5 @@
-import { afterOthers, type Clock, sleep } from '@quorate/base'
+import { type Clock, sleep } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { LeaderRequest, PartitionResult, Replicas } from '@quorate/broker'
 import {
   type BatchHeader,

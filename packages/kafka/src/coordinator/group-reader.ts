@@ -1,5 +1,5 @@
 import { KafkaProtocolError } from '@quorate/kafka-protocol'
-import { array, int16, int32, string, struct, structs } from '@quorate/kafka-protocol/codec'
+import { array, int16, int32, string, struct, structs } from '@quorate/kafka-protocol/internal'
 import { RpcError } from '@quorate/transport'
 import { type Failure, isFailure } from '../failure.ts'
 import type { GroupCoordinator } from './group-coordinator.ts'

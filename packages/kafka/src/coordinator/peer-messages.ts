@@ -1,9 +1,8 @@
 import { KafkaProtocolError } from '@quorate/kafka-protocol'
+import type { Decoded, Field } from '@quorate/kafka-protocol/codec'
 import {
   array,
   bool,
-  type Decoded,
-  type Field,
   int8,
   int16,
   int32,
@@ -11,7 +10,7 @@ import {
   string,
   struct,
   structs,
-} from '@quorate/kafka-protocol/codec'
+} from '@quorate/kafka-protocol/internal'
 
 const producer = { producerId: int64, producerEpoch: int16 }
 

@@ -1,4 +1,5 @@
-import { type Cancel, childLogger, sleep } from '@quorate/base'
+import { type Cancel, sleep } from '@quorate/base'
+import { childLogger } from '@quorate/base/internal'
 import type { LeadershipChange, PartitionId } from '@quorate/broker'
 import { type Controller, type Partition } from '@quorate/controller'
 import type { Image } from '@quorate/store'

@@ -1,4 +1,5 @@
-import { afterOthers, type Clock } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { bytesOfNames, limits } from '../consumer-groups/limits.ts'
 import { type Failure, failure, isFailure } from '../failure.ts'
 import { compilePattern, invalidPattern, type Matcher } from '../pattern.ts'

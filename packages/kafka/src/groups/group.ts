@@ -1,4 +1,4 @@
-import { array, int16, string, struct } from '@quorate/kafka-protocol/codec'
+import { array, int16, string, struct } from '@quorate/kafka-protocol/internal'
 import type { ConsumerGroup } from '../consumer-groups/consumer-group.ts'
 import type { GroupState, PartitionOffset, TopicPartition } from './events.ts'
 import { type Member, Members } from './members.ts'

@@ -1,6 +1,6 @@
 // A rebalance has two phases. In the join phase (PreparingRebalance) the coordinator collects every member's JoinGroup request. In the
 // sync phase (CompletingRebalance) it waits for the leader's assignment. Cooperative rebalancing is two such rounds, driven by clients.
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { type Failure, failure } from '../failure.ts'
 import type { GroupState, ResponseOf } from './events.ts'
 import { type Group, noBytes } from './group.ts'

@@ -1,13 +1,5 @@
-import {
-  bytes,
-  type Decoded,
-  int32,
-  int64,
-  string,
-  struct,
-  structs,
-  uuid,
-} from '@quorate/kafka-protocol/codec'
+import type { Decoded } from '@quorate/kafka-protocol/codec'
+import { bytes, int32, int64, string, struct, structs, uuid } from '@quorate/kafka-protocol/internal'
 import { consumerLayouts, type ConsumerRecord } from '../consumer-groups/records.ts'
 import { type RecordCodec, recordCodec } from '../machine/record-layout.ts'
 

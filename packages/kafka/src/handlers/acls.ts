@@ -1,4 +1,4 @@
-import { type AclFilter, filterFault, findAcls } from '@quorate/controller'
+import { type AclFilter, filterFault, findAcls } from '@quorate/controller/internal'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
 import { CreateAcls, DeleteAcls, DescribeAcls } from '@quorate/kafka-protocol/messages'
 import { statusOf } from '../failure.ts'

@@ -1,11 +1,11 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import {
   ConfigResource,
-  ConfigSource,
   type Controller,
   describeConfigs as describe,
   type DescribedConfig,
 } from '@quorate/controller'
+import { ConfigSource } from '@quorate/controller/internal'
 import type { KafkaResponse } from '@quorate/kafka-protocol/codec'
 import { AlterConfigs, DescribeConfigs, IncrementalAlterConfigs } from '@quorate/kafka-protocol/messages'
 import type { Image } from '@quorate/store'

@@ -1,4 +1,4 @@
-import { randomId } from '@quorate/base'
+import { randomId } from '@quorate/base/internal'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
 import { ConsumerGroupDescribe, ConsumerGroupHeartbeat } from '@quorate/kafka-protocol/messages'
 import type { ConsumerGroupDescription } from '../consumer-groups/describe.ts'

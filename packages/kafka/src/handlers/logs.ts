@@ -1,5 +1,5 @@
 import { diskRoom } from '@quorate/broker/internal'
-import { topicNamed } from '@quorate/controller'
+import { topicNamed } from '@quorate/controller/internal'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import {
   DeleteRecords,

@@ -1,4 +1,4 @@
-import { randomId } from '@quorate/base'
+import { randomId } from '@quorate/base/internal'
 import { Heartbeat, JoinGroup, LeaveGroup, SyncGroup } from '@quorate/kafka-protocol/messages'
 import { codeOf, failure, isFailure } from '../failure.ts'
 import { clientHostOf } from './client-call.ts'

@@ -1,13 +1,9 @@
-import { afterOthers } from '@quorate/base'
-import {
-  type Controller,
-  OfflineDirectory,
-  type Partition,
-  topicNamed,
-  topicNameFault,
-} from '@quorate/controller'
+import { afterOthers } from '@quorate/base/internal'
+import { type Controller, OfflineDirectory, type Partition } from '@quorate/controller'
+import { topicNamed, topicNameFault } from '@quorate/controller/internal'
 import { KafkaCode } from '@quorate/kafka-protocol'
-import { type KafkaRequest, zeroUuid } from '@quorate/kafka-protocol/codec'
+import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
+import { zeroUuid } from '@quorate/kafka-protocol/internal'
 import { DescribeCluster, DescribeTopicPartitions, Metadata } from '@quorate/kafka-protocol/messages'
 import type { Image } from '@quorate/store'
 import { type BrokerAddress, brokersOn, liveBrokersOn } from '../cluster/end-points.ts'

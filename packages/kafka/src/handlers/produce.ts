@@ -1,4 +1,5 @@
-import { afterOthers, sleep } from '@quorate/base'
+import { sleep } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { Appended, AppendRequest, PartitionFailure } from '@quorate/broker'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'

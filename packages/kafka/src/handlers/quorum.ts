@@ -1,7 +1,7 @@
 import { UpgradeType } from '@quorate/controller'
 import { addressOfEndPoint, endPointOfAddress, noPort } from '@quorate/controller/internal'
 import { KafkaCode } from '@quorate/kafka-protocol'
-import { zeroUuid } from '@quorate/kafka-protocol/codec'
+import { zeroUuid } from '@quorate/kafka-protocol/internal'
 import {
   AddRaftVoter,
   DescribeQuorum,

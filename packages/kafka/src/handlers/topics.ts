@@ -4,9 +4,10 @@ import {
   type ControllerRecord,
   describeConfigs,
   foldRecords,
-  topicNamed,
 } from '@quorate/controller'
-import { type KafkaRequest, zeroUuid } from '@quorate/kafka-protocol/codec'
+import { topicNamed } from '@quorate/controller/internal'
+import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
+import { zeroUuid } from '@quorate/kafka-protocol/internal'
 import { CreatePartitions, CreateTopics, DeleteTopics } from '@quorate/kafka-protocol/messages'
 import { warnOfIgnoredConfigs } from '../cluster/config-warnings.ts'
 import { isInternal } from '../cluster/internal-topics.ts'

@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { PartitionId } from '@quorate/broker'
 import { replicaProducers } from '@quorate/broker/internal'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'

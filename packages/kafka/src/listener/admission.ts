@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { MemoryPool } from '@quorate/broker'
 import type { KafkaApi } from '@quorate/kafka-protocol/codec'
 import { Fetch } from '@quorate/kafka-protocol/messages'

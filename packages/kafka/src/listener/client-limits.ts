@@ -1,5 +1,6 @@
 import type { Clock, Logger } from '@quorate/base'
-import { type Broker, type MemoryBudget, memoryBudget } from '@quorate/broker'
+import type { Broker, MemoryBudget } from '@quorate/broker'
+import { memoryBudget } from '@quorate/broker/internal'
 import { ConfigResource, type ControllerImage } from '@quorate/controller'
 import type { Peer } from '@quorate/transport'
 import type { TcpOptions } from '@quorate/transport-tcp'

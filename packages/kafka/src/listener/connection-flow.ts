@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { MemoryBudget } from '@quorate/broker'
 import {
   type OutgoingFrame,

@@ -1,4 +1,4 @@
-import { withoutStack } from '@quorate/base'
+import { withoutStack } from '@quorate/base/internal'
 import { KafkaProtocolError } from '@quorate/kafka-protocol'
 import {
   decodeRequest,

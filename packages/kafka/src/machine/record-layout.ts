@@ -1,5 +1,6 @@
 import { KafkaProtocolError } from '@quorate/kafka-protocol'
-import { type Dialect, type Field, int16 } from '@quorate/kafka-protocol/codec'
+import type { Field } from '@quorate/kafka-protocol/codec'
+import { type Dialect, int16 } from '@quorate/kafka-protocol/internal'
 
 /** The key and value of a record as they are stored. */
 export interface EncodedRecord {

@@ -1,6 +1,7 @@
 import { AclOperation } from '@quorate/controller'
 import type { KafkaCodeName } from '@quorate/kafka-protocol'
-import { type Access, type Authorization, missingNeed } from '@quorate/transport'
+import type { Access, Authorization } from '@quorate/transport'
+import { missingNeed } from '@quorate/transport/internal'
 import { type Failure, failure } from '../failure.ts'
 
 /** Decides what clients may do. Operations and resource types are the keys of the controller's `AclOperation` and `ResourceType`. */

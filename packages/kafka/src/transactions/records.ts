@@ -1,7 +1,7 @@
+import type { Decoded } from '@quorate/kafka-protocol/codec'
 import {
   array,
   bool,
-  type Decoded,
   int8,
   int16,
   int32,
@@ -9,7 +9,7 @@ import {
   string,
   struct,
   structs,
-} from '@quorate/kafka-protocol/codec'
+} from '@quorate/kafka-protocol/internal'
 import { type RecordCodec, recordCodec } from '../machine/record-layout.ts'
 
 // The records of `__transaction_state` have Apache Kafka's layout, so that its tools can read them.

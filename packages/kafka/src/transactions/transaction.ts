@@ -8,7 +8,7 @@
  * under KIP-890 to PrepareAbort. A Prepare state is the durable decision: it leads only to its own Complete state, because some
  * partitions may have its marker already.
  */
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { KafkaProtocolError } from '@quorate/kafka-protocol'
 import type { Producer, TransactionVersion } from '../machine/machine.ts'
 import type { Decision, Step, TopicPartition } from './events.ts'

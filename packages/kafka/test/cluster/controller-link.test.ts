@@ -1,4 +1,4 @@
-import { afterOthers, raceSignal } from '@quorate/base'
+import { afterOthers, raceSignal } from '@quorate/base/internal'
 import { manualClock } from '@quorate/base/testing'
 import type { Controller } from '@quorate/controller'
 import { type Store, StoreError } from '@quorate/store'

@@ -1,4 +1,5 @@
-import { afterOthers, silentLogger, systemClock as clock } from '@quorate/base'
+import { silentLogger, systemClock as clock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { AppendRequest, Fetched, PartitionFailure } from '@quorate/broker'
 import { readBatchHeader, stampBatch } from '@quorate/kafka-protocol'
 import t, { type Test } from 'tap'

@@ -1,4 +1,5 @@
-import { afterOthers, systemClock } from '@quorate/base'
+import { systemClock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import t from 'tap'
 import { TopicMatcher } from '../../src/coordinator/topic-matcher.ts'
 import { compilePattern, type Matcher } from '../../src/pattern.ts'

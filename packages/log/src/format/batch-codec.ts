@@ -1,4 +1,5 @@
-import { type Batch, batchHeaderBytes, type Offset, readSafeInteger, writeSafeInteger } from '@quorate/base'
+import { type Batch, batchHeaderBytes, type Offset } from '@quorate/base'
+import { readSafeInteger, writeSafeInteger } from '@quorate/base/internal'
 import { LogError } from '../errors.ts'
 import type { BatchHeader } from './batch-check.ts'
 import { continueCrc32c, crc32c, rangeCrc32c } from './checksum.ts'

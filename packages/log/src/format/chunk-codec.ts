@@ -1,4 +1,5 @@
-import { nextOffset, readSafeInteger, writeSafeInteger } from '@quorate/base'
+import { nextOffset } from '@quorate/base'
+import { readSafeInteger, writeSafeInteger } from '@quorate/base/internal'
 import type { Batch, Offset } from '@quorate/base'
 import { decodeBatchBytes, locateBatches, previousChecksumAt } from './batch-codec.ts'
 import type { BatchWindow, EncodeTarget } from './batch-codec.ts'

@@ -1,4 +1,4 @@
-import { readSafeInteger, writeSafeInteger } from '@quorate/base'
+import { readSafeInteger, writeSafeInteger } from '@quorate/base/internal'
 import { encodeTarget } from './batch-codec.ts'
 import type { EncodeTarget } from './batch-codec.ts'
 import { crc32c, rangeCrc32c } from './checksum.ts'

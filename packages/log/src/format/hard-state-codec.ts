@@ -1,4 +1,4 @@
-import { readSafeInteger } from '@quorate/base'
+import { readSafeInteger } from '@quorate/base/internal'
 import type { HardState } from '@quorate/base'
 import { LogError } from '../errors.ts'
 import { crc32c, rangeCrc32c } from './checksum.ts'

@@ -1,4 +1,4 @@
-import { readSafeInteger } from '@quorate/base'
+import { readSafeInteger } from '@quorate/base/internal'
 import type { EpochStart, Offset } from '@quorate/base'
 import { LogError } from '../errors.ts'
 import { decodeBatchBytes, previousChecksumAt } from '../format/batch-codec.ts'

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { openFile } from '@quorate/base/internal-files'
 import { ByteReader } from '../format/varint.ts'
 import type { Finding } from '../recovery-report.ts'

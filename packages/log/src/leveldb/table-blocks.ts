@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs'
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { ByteReader } from '../format/varint.ts'
 import { blockKeys, keyTagBytes, keyText } from './block-keys.ts'
 import type { BlockKey, KeyText } from './block-keys.ts'

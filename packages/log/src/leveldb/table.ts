@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { openFile } from '@quorate/base/internal-files'
 import { ByteReader } from '../format/varint.ts'
 import { maskedChecksum } from './coding.ts'

@@ -1,6 +1,6 @@
 import { access, constants, readdir, realpath, rename, rm } from 'node:fs/promises'
 import { basename } from 'node:path'
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { makeDirectory, syncDirectory } from '@quorate/base/durable-file'
 import { guardDirectory } from '../disk/guard.ts'
 import { layoutOf } from '../disk/layout.ts'

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { join, sep } from 'node:path'
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { scopeOfKey } from '../format/keys.ts'
 import { keyTagBytes, keyText } from '../leveldb/block-keys.ts'
 import type { KeyText } from '../leveldb/block-keys.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { LogDatabase, Operation } from '../database.ts'
 import { LogError } from '../errors.ts'
 import { crc32c } from '../format/checksum.ts'

@@ -1,4 +1,5 @@
-import { assertInvariant, batchHeaderBytes, encodedBytes } from '@quorate/base'
+import { batchHeaderBytes, encodedBytes } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { Batch } from '@quorate/base'
 import type { Operation } from '../database.ts'
 import type { BatchHeader } from '../format/batch-check.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { readValue, writeSynced } from '../database.ts'
 import type { Operation } from '../database.ts'
 import { beyondAll } from '../format/keys.ts'

@@ -1,10 +1,8 @@
 import { randomBytes, X509Certificate } from 'node:crypto'
 import type { DetailedPeerCertificate, Server, TLSSocket } from 'node:tls'
-import { isInstance } from '@quorate/base'
-import { tlsTraitsOf } from '@quorate/base/internal'
+import { isInstance, tlsTraitsOf } from '@quorate/base/internal'
 import type { Authentication, Principal, Transport } from '@quorate/transport'
-import { peerIdentity } from '@quorate/transport-tcp'
-import { expireTickets } from '@quorate/transport-tcp/internal'
+import { expireTickets, peerIdentity } from '@quorate/transport-tcp/internal'
 
 /** How one of the node's listeners maps certificates to principals. */
 export interface CertificateRule {

@@ -1,4 +1,5 @@
-import { afterOthers, type Clock } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 
 /** The interval of {@link LiveUpdates.tick}. */
 export const tickMs = 1_000

@@ -4,11 +4,11 @@ import {
   checked,
   type Epoch,
   fields,
-  assertInvariant,
   literal,
   type Offset,
   optional,
 } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { NodeId, Voter } from '../messages.ts'
 import type { NamedQuorum } from './voters/voter-history.ts'
 import { nameSchema, votersSchema } from './voters/voter-schema.ts'

@@ -1,4 +1,5 @@
-import { assertInvariant, type Epoch, type Offset, type SnapshotId, type Vote } from '@quorate/base'
+import type { Epoch, Offset, SnapshotId, Vote } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { NodeId } from '../messages.ts'
 import type { RoleName } from '../status.ts'
 import type { Effect } from './effects.ts'

@@ -1,4 +1,5 @@
-import { assertInvariant, type Epoch } from '@quorate/base'
+import type { Epoch } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { NodeId, ResponseEnvelope } from '../messages.ts'
 import type { RoleName } from '../status.ts'
 import { enterCandidate, enterProspective, tickElection } from './election/candidacy.ts'

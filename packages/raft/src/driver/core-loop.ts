@@ -1,13 +1,5 @@
-import {
-  afterSending,
-  EarliestTimer,
-  InvariantError,
-  isInstance,
-  NewestValue,
-  type Offset,
-  Turn,
-} from '@quorate/base'
-import { errorMessage, errorText } from '@quorate/base/internal'
+import { EarliestTimer, InvariantError, type Offset } from '@quorate/base'
+import { afterSending, errorMessage, errorText, isInstance, NewestValue, Turn } from '@quorate/base/internal'
 import type { Core } from '../core/core.ts'
 import type { Effect, WriteId } from '../core/effects.ts'
 import type { BatchesSent, Event, NewPayload } from '../core/events.ts'

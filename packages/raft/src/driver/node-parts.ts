@@ -1,4 +1,4 @@
-import { guardedMetrics } from '@quorate/base'
+import { guardedMetrics } from '@quorate/base/internal'
 import { Core } from '../core/core.ts'
 import type { NodeOptions } from '../options.ts'
 import { HandOver } from './calls/hand-over.ts'

@@ -1,5 +1,5 @@
-import { type Offset, raceSignal, type SnapshotInfo } from '@quorate/base'
-import { within } from '@quorate/base/internal'
+import type { Offset, SnapshotInfo } from '@quorate/base'
+import { raceSignal, within } from '@quorate/base/internal'
 import type { Attachments } from '../attachments.ts'
 import type { VoterHistoryStart } from '../core/voters/voter-history.ts'
 import type { NamedVoter, NodeId } from '../messages.ts'

@@ -1,5 +1,4 @@
 import {
-  assertInvariant,
   type Checked,
   checked,
   type Clock,
@@ -15,6 +14,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { controlBatch, ControlRecordType } from '../core/control-records.ts'
 import { VoterHistory, type VoterHistoryStart } from '../core/voters/voter-history.ts'
 import { namedVoterSchema, votersSchema } from '../core/voters/voter-schema.ts'

@@ -1,4 +1,5 @@
-import { assertInvariant, type Batch } from '@quorate/base'
+import type { Batch } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { NodeModel } from './node-model.ts'
 
 /** What must be remembered of the way to a state to judge the next one. */

@@ -1,7 +1,9 @@
 import { silentLogger } from '@quorate/base'
 import { openMemorySnapshots } from '@quorate/log/memory'
 import t from 'tap'
-import { anonymousObserver, maxNodeId, openRaft, type RaftOptions } from '../../src/index.ts'
+import { openRaft, type RaftOptions } from '../../src/index.ts'
+import { anonymousObserver } from '../../src/options.ts'
+import { maxNodeId } from '../../src/messages.ts'
 import { manualClock, memoryQuorum } from '../../src/testing/index.ts'
 
 const never = new Promise<never>(() => undefined)

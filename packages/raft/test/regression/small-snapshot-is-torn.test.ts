@@ -3,7 +3,7 @@ import type { Batch } from '@quorate/base'
 import { openMemorySnapshots } from '@quorate/log/memory'
 import t, { type Test } from 'tap'
 import { type Any, hang } from '../../../base/test/support/recorder.ts'
-import { readPreamble } from '../../src/index.ts'
+import { readPreamble } from '../../src/driver/snapshots/preamble.ts'
 import { oneVoter, textsOf } from '../callbacks/voter.ts'
 
 /** A state whose generator reads it live, and gives the number of writes twice: before and after its first `yield`. */

@@ -1,4 +1,5 @@
-import { type AclFilter, AclOperation, PatternType, Permission, ResourceType } from '@quorate/controller'
+import { AclOperation, PatternType, Permission, ResourceType } from '@quorate/controller'
+import type { AclFilter } from '@quorate/controller/internal'
 import { ServerError } from '../errors.ts'
 import { numberOf } from './names.ts'
 

@@ -1,4 +1,5 @@
-import { ConfigResource, explainConfig } from '@quorate/controller'
+import { ConfigResource } from '@quorate/controller'
+import { explainConfig } from '@quorate/controller/internal'
 
 /** The warnings about configs that a resource accepts but that have no effect. */
 export function configWarnings(

@@ -1,5 +1,5 @@
-import { ConfigOperation, ConfigResource, ConfigSource, isSecret } from '@quorate/controller'
-import { invalidConfigWarning } from '@quorate/controller/internal'
+import { ConfigOperation, ConfigResource } from '@quorate/controller'
+import { ConfigSource, invalidConfigWarning, isSecret } from '@quorate/controller/internal'
 import { z } from 'zod'
 import { ServerError } from '../errors.ts'
 import { renderTable } from '../render/table.ts'

@@ -1,4 +1,5 @@
-import { type Controller, isSecret, type KRaftRecord, toKRaft } from '@quorate/controller'
+import { type Controller, type KRaftRecord, toKRaft } from '@quorate/controller'
+import { isSecret } from '@quorate/controller/internal'
 import type { RecordOf } from '@quorate/store'
 
 /** The placeholder for a sensitive value. */

@@ -1,4 +1,5 @@
-import { raceSignal, systemClock } from '@quorate/base'
+import { systemClock } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { Terminal } from './terminal.ts'
 import {

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { errorCode, raceSignal } from '@quorate/base'
+import { errorCode } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { backupOutline } from '@quorate/store/internal'
 import type { Command } from 'commander'
 import { connectControllers } from '../admin/controllers.ts'

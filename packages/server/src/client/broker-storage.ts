@@ -1,5 +1,6 @@
 import { errorCode, systemClock as clock, systemRandom as random } from '@quorate/base'
-import type { ReplicasHealth, storageApis } from '@quorate/broker'
+import type { ReplicasHealth } from '@quorate/broker'
+import type { storageApis } from '@quorate/broker/internal'
 import { addressOfEndPoint, isrConfirmation } from '@quorate/controller/internal'
 import { type Api, rpcClient } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
@@ -29,7 +30,7 @@ export async function askBroker<Request, Response>(
   timeoutMs = 30_000,
 ): Promise<Response> {
   // Commands that do not contact brokers start sooner without this code.
-  const api = select((await import('@quorate/broker')).storageApis)
+  const api = select((await import('@quorate/broker/internal')).storageApis)
   const address = addressOfEndPoint(endPoints[0] ?? { host: '', port: 0 })
   await using client = rpcClient({ ...access, transport: access.transport ?? tcp(), address, clock, random })
   return await client.request(api, body, { timeoutMs })

@@ -1,4 +1,4 @@
-import { raceSignal } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { type Controller, controller } from '@quorate/controller'
 import { openStore, Refusal, type Store } from '@quorate/store'
 import type { ClusterAccess } from './cluster-access.ts'

@@ -1,5 +1,6 @@
 import { sleep, systemClock } from '@quorate/base'
-import { type Controller, type ControllerImage, topicNamed } from '@quorate/controller'
+import type { Controller, ControllerImage } from '@quorate/controller'
+import { topicNamed } from '@quorate/controller/internal'
 import type { Store } from '@quorate/store'
 import { RefusedError } from '../errors.ts'
 import type { Node } from '../node/open-node.ts'

@@ -1,4 +1,5 @@
-import { type Clock, limitRepeats, type Logger, raceSignal, sleep } from '@quorate/base'
+import { type Clock, type Logger, sleep } from '@quorate/base'
+import { limitRepeats, raceSignal } from '@quorate/base/internal'
 import { controller } from '@quorate/controller'
 import { connectStore, type NodeView } from '@quorate/store'
 import type { Address } from '@quorate/transport'

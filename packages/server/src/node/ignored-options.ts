@@ -1,4 +1,4 @@
-import { childLogger, warningLogger } from '@quorate/base'
+import { childLogger, warningLogger } from '@quorate/base/internal'
 import type { NodeOptions } from './options.ts'
 
 /** Security options of a store or a config file, with the options of a node that take their place. */

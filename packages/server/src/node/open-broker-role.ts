@@ -1,4 +1,5 @@
-import type { Clock, Closers, Logger, Random } from '@quorate/base'
+import type { Clock, Logger, Random } from '@quorate/base'
+import type { Closers } from '@quorate/base/internal'
 import { type Broker, type BrokerOptions, openBroker } from '@quorate/broker'
 import type { KafkaServer } from '@quorate/kafka'
 import type { AclAuthorization } from './acl-authorization.ts'

@@ -1,5 +1,6 @@
 import { resolve as resolvePath } from 'node:path'
-import { closers, raceSignal, randomId, silentLogger, systemClock, systemRandom } from '@quorate/base'
+import { silentLogger, systemClock, systemRandom } from '@quorate/base'
+import { closers, raceSignal, randomId } from '@quorate/base/internal'
 import { type Broker, type EndPoint, metadataFetchIntervalMs, replicationHandlers } from '@quorate/broker'
 import { type BrokerSource, consoleHandlers } from '@quorate/console'
 import { type Controller, defineController } from '@quorate/controller'

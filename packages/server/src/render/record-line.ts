@@ -1,4 +1,5 @@
-import { type Controller, isSecret } from '@quorate/controller'
+import type { Controller } from '@quorate/controller'
+import { isSecret } from '@quorate/controller/internal'
 import type { Image, RecordOf } from '@quorate/store'
 
 type MetadataRecord = RecordOf<Controller>

@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { ServerError } from '../errors.ts'
 import { mebibyte, readText, tooLarge } from '../files/read-text.ts'
 import { readYaml, type YamlPart } from '../files/read-yaml.ts'

@@ -7,8 +7,6 @@ import { commandNeeds, controller } from '@quorate/controller'
 import { quorumNeeds, rpcTransport } from '@quorate/raft-rpc'
 import {
   type Api,
-  apiVersions,
-  authenticateApi,
   type Need,
   rpcClient,
   type RpcClient,
@@ -16,6 +14,7 @@ import {
   scramLogin,
   scramMechanism,
 } from '@quorate/transport'
+import { apiVersions, authenticateApi } from '@quorate/transport/internal'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { requiredPermissions } from '../../../store/src/protocol/messages/required-permissions.ts'

@@ -1,4 +1,5 @@
-import { closers, silentLogger as logger } from '@quorate/base'
+import { silentLogger as logger } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { freeAddress } from '@quorate/base/testing'
 import { openBroker } from '@quorate/broker'
 import { controller } from '@quorate/controller'

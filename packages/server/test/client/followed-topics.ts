@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { type Controller, followTopics, topicNamed, type TopicsChange } from '@quorate/controller'
+import { type Controller, followTopics, type TopicsChange } from '@quorate/controller'
+import { topicNamed } from '@quorate/controller/internal'
 import type { Image, Store } from '@quorate/store'
 
 type Partition = TopicsChange['partitions'][number]

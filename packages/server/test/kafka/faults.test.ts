@@ -1,5 +1,5 @@
 // Virtual time.
-import { topicNamed } from '@quorate/controller'
+import { topicNamed } from '@quorate/controller/internal'
 import { encodeBatch, KafkaCode } from '@quorate/kafka-protocol'
 import { decodeResponse, type KafkaApi } from '@quorate/kafka-protocol/codec'
 import * as api from '@quorate/kafka-protocol/messages'

@@ -1,4 +1,4 @@
-import { raceSignal } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import t from 'tap'
 import { assertPage } from '../../../../test/support/documented-page.ts'
 import { type Cluster, startCluster } from './cluster.ts'

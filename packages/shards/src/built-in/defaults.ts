@@ -1,6 +1,5 @@
 /** The defaults of schemas. zod copies only one level of a default, so a call that edits its value would change all later ones. */
-import { isInstance } from '@quorate/base'
-import { isPlainObject } from '@quorate/base/internal'
+import { isInstance, isPlainObject } from '@quorate/base/internal'
 import {
   copySchema,
   defOf,

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { checkedOptions, integer, matching, onlyFields, text, withDefault } from '@quorate/base'
-import { topicNameFault } from '@quorate/controller'
+import { topicNameFault } from '@quorate/controller/internal'
 import { strictSchema } from '@quorate/store/internal'
 import { z } from 'zod'
 import { maxNameLength } from '../protocol/command-apis.ts'

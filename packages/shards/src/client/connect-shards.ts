@@ -1,12 +1,10 @@
 import {
-  backgroundClock,
   checkedOptions,
   type Clock,
   fields,
   integer,
   list,
   type Logger,
-  loggerOption,
   number,
   onlyFields,
   optional,
@@ -15,7 +13,7 @@ import {
   text,
   withDefault,
 } from '@quorate/base'
-import { processWarnings } from '@quorate/base/internal'
+import { backgroundClock, loggerOption, processWarnings } from '@quorate/base/internal'
 import { errorMessage } from '@quorate/broker/internal'
 import { packValue, unpackValue } from '@quorate/store/internal'
 import type { Address, LoginCredentials, Transport } from '@quorate/transport'

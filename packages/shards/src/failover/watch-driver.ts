@@ -1,4 +1,5 @@
-import { backoffMs, type Clock, errorCode, type Logger, raceSignal, type Random, sleep } from '@quorate/base'
+import { backoffMs, type Clock, errorCode, type Logger, type Random, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { Broker, ControllerChannel } from '@quorate/broker'
 import { errorMessage } from '@quorate/broker/internal'
 import { Refusal } from '@quorate/store'

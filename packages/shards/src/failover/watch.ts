@@ -7,7 +7,7 @@
  * | yes | no | it has responded | causes the first report |
  * | yes | yes | the controller has prompted its heartbeat | causes the second report |
  */
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { longestHoldMs } from '../protocol/watch-api.ts'
 
 export interface Watch {

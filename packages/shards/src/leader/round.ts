@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { ShardFollower } from '@quorate/broker'
 import { errorMessage, type PartitionName } from '@quorate/broker/internal'
 import { packWithin } from '@quorate/store/internal'

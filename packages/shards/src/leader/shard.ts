@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { PartitionName } from '@quorate/broker/internal'
 import { unpackValue } from '@quorate/store/internal'
 import type { Piece } from '../format/snapshot-stream.ts'

@@ -1,4 +1,5 @@
-import { afterOthers, type Clock, errorCode, type Logger } from '@quorate/base'
+import { type Clock, errorCode, type Logger } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { unpackValue } from '@quorate/store/internal'
 import { ShardError } from '../errors.ts'
 import { emptyPosition, isSame } from '../format/position.ts'

@@ -1,4 +1,5 @@
-import { afterOthers, type Clock } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 
 /** A synchronous storage stops the whole server for this long, and for one more call. Calls in series can add as much again. */
 export const maxTurnMs = 20

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { errorCode, isInstance } from '@quorate/base'
+import { errorCode } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { makeDirectory, replaceFile } from '@quorate/base/durable-file'
 import type { DiskLabel } from '@quorate/broker'
 import { guardDirectory } from '@quorate/log/internal'

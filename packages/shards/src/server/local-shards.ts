@@ -1,4 +1,5 @@
-import { afterOthers, type Random } from '@quorate/base'
+import type { Random } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { Broker } from '@quorate/broker'
 import { forEach, type PartitionName } from '@quorate/broker/internal'
 import { ShardError } from '../errors.ts'

@@ -1,5 +1,4 @@
-import { childLogger, closers, isInstance } from '@quorate/base'
-import { processWarnings } from '@quorate/base/internal'
+import { childLogger, closers, isInstance, processWarnings } from '@quorate/base/internal'
 import type { Broker, ShardServer } from '@quorate/broker'
 import { type HostedServer, openHostedServer, type PartitionName } from '@quorate/broker/internal'
 import { configByTopic, type Controller } from '@quorate/controller'

@@ -1,5 +1,5 @@
-import type { Clock, Closers, Logger } from '@quorate/base'
-import { within } from '@quorate/base/internal'
+import type { Clock, Logger } from '@quorate/base'
+import { type Closers, within } from '@quorate/base/internal'
 import type { HostedServer, PartitionName } from '@quorate/broker/internal'
 import type { RpcServer } from '@quorate/transport'
 import type { PeerWatch } from '../failover/peer-watch.ts'

@@ -1,4 +1,5 @@
-import { type Clock, guardedMetrics, type Logger } from '@quorate/base'
+import type { Clock, Logger } from '@quorate/base'
+import { guardedMetrics } from '@quorate/base/internal'
 import { ProcedureError, type ShardError } from '../errors.ts'
 import type { ShardMetrics } from '../metrics.ts'
 

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
-import { afterOthers, backoffMs, type Clock, type Random, sleep } from '@quorate/base'
-import { within } from '@quorate/base/internal'
+import { backoffMs, type Clock, type Random, sleep } from '@quorate/base'
+import { afterOthers, within } from '@quorate/base/internal'
 import { ShardError } from '../errors.ts'
 
 /** Opens or removes one replica. It reports its own errors. */

@@ -1,4 +1,5 @@
-import { raceSignal, sleep } from '@quorate/base'
+import { sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import t from 'tap'
 import { locateApi } from '../../src/protocol/client-apis.ts'
 import { Servers, sessionMs, shard } from './servers.ts'

@@ -1,4 +1,5 @@
-import { errorCode, type Logger, raceSignal } from '@quorate/base'
+import { errorCode, type Logger } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { SeededRandom } from '@quorate/base/testing'
 import type { BrokerOptions, DeltaPublisher } from '@quorate/broker'
 import { ShardedSystem } from '../../../broker/test/shards/sharded-system.ts'

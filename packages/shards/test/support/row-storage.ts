@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { ShardInstallation, ShardReplica, ShardStorage } from '../../src/index.ts'
 
 /** `add` inserts a row and `drop` deletes the last. `fail` breaks a constraint. */

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { type Batch, type Epoch, nextOffset, type Offset } from '@quorate/base'
-import { proposalsIn, type Voter } from '@quorate/raft'
+import type { Voter } from '@quorate/raft'
+import { proposalsIn } from '@quorate/raft/internal'
 import { mix } from '../trace.ts'
 import { votersNamedBy } from './voters.ts'
 

@@ -1,5 +1,6 @@
 import type { Batch } from '@quorate/base'
-import { ControlRecordType, isControlBatch, type NodeId, type Voter } from '@quorate/raft'
+import { isControlBatch, type NodeId, type Voter } from '@quorate/raft'
+import { ControlRecordType } from '@quorate/raft/internal'
 
 /** The voters that `batch` names, decoded without the code under test. */
 export function votersNamedBy(batch: Batch): readonly Voter[] | undefined {

@@ -1,4 +1,5 @@
-import { type Clock, raceSignal, sleep } from '@quorate/base'
+import { type Clock, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { DeliveryError } from '@quorate/raft'
 import {
   type Connection,

@@ -1,7 +1,8 @@
 import { type Random, silentLogger } from '@quorate/base'
 import type { Broker, MemoryLease } from '@quorate/broker'
 import type { Controller } from '@quorate/controller'
-import { type Decoded, dialectOf, type Encodable, type KafkaApi } from '@quorate/kafka-protocol/codec'
+import type { Decoded, Encodable, KafkaApi } from '@quorate/kafka-protocol/codec'
+import { dialectOf } from '@quorate/kafka-protocol/internal'
 import type { Store } from '@quorate/store'
 // The package exports its handlers only behind sockets, and an export for the simulator would be permanent.
 import { partitionOfKey } from '../../../kafka/src/coordinator/shards.ts'

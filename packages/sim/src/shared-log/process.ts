@@ -1,4 +1,5 @@
-import { errorCode, raceSignal, silentLogger, sleep } from '@quorate/base'
+import { errorCode, silentLogger, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { SeededRandom } from '@quorate/base/testing'
 import { type RunningProjection, sharedOrdering } from '@quorate/store'
 import { type Archiver, engineOf, StoreNode } from '@quorate/store/internal'

@@ -1,4 +1,5 @@
-import { type ControllerImage, type Partition, topicNamed } from '@quorate/controller'
+import type { ControllerImage, Partition } from '@quorate/controller'
+import { topicNamed } from '@quorate/controller/internal'
 import type { Decoded, Encodable, KafkaApi } from '@quorate/kafka-protocol/codec'
 import { Violation } from '../checks/violation.ts'
 import type { ApplicationOptions } from '../cluster/application.ts'

@@ -1,5 +1,6 @@
 import type { Batch } from '@quorate/base'
-import { ControlRecordType, type RaftStatus } from '@quorate/raft'
+import type { RaftStatus } from '@quorate/raft'
+import { ControlRecordType } from '@quorate/raft/internal'
 import t from 'tap'
 import type { CheckedNode } from '../../src/checks/checked-node.ts'
 import { ExpectedLog } from '../../src/checks/expected-log.ts'

@@ -1,5 +1,6 @@
 import type { Batch } from '@quorate/base'
-import { ControlRecordType, type Voter } from '@quorate/raft'
+import type { Voter } from '@quorate/raft'
+import { ControlRecordType } from '@quorate/raft/internal'
 import t from 'tap'
 import { ExpectedLog } from '../../src/checks/expected-log.ts'
 import { areSame, changesBetween, isMember, votersNamedBy } from '../../src/checks/voters.ts'

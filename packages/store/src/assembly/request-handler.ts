@@ -1,4 +1,4 @@
-import { limitRepeats } from '@quorate/base'
+import { limitRepeats } from '@quorate/base/internal'
 import { askedBy, type Asker } from '../protocol/asker.ts'
 import {
   type Bundle,

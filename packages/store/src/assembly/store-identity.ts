@@ -1,4 +1,5 @@
-import { errorCode, type Random, randomId } from '@quorate/base'
+import { errorCode, type Random } from '@quorate/base'
+import { randomId } from '@quorate/base/internal'
 import type { Caller } from '../client/calls/caller.ts'
 import type { State } from '../state-machine/image/state.ts'
 import type { Machine } from '../state-machine/machine.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { StoreError } from '../errors.ts'
 import { compareKey, type Entry } from '../sorted-files/page.ts'
 import { differences } from '../state-machine/image/differences.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import { orderedMap } from '../state-machine/image/ordered-map.ts'
 import type { Entries } from '../sorted-files/page.ts'

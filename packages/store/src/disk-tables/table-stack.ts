@@ -13,7 +13,8 @@
  * The manifest changes atomically and only after the files that it lists are durable, so a crash leaves the last commit. Earlier
  * versions keep reading the files that were replaced: see `HeldFiles`.
  */
-import { assertInvariant, type Cancel, type Clock, type Logger, type Random } from '@quorate/base'
+import type { Cancel, Clock, Logger, Random } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { StoreError } from '../errors.ts'
 import { Retry, type RetryPolicy, type RetryPorts } from '../problems/retry.ts'
 import type { BlockReader } from '../sorted-files/block-reader.ts'

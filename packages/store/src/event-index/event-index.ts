@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { type EventEntry, type ReceiptEntry, sizeOf } from '../protocol/history/history-entry.ts'
 import { decodeErasure, erasuresFilter, erasureTypeId } from '../protocol/history/erasure.ts'
 import { everything, type Query } from '../protocol/history/query.ts'

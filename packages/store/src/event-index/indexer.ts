@@ -1,4 +1,5 @@
-import { assertInvariant, type Clock } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { finalBatch } from '../protocol/batch-codec.ts'
 import { currentGeneration, type Generation, type HistoryState } from '../protocol/history/history-state.ts'
 import { purgedUntil } from '../protocol/history/purge-state.ts'

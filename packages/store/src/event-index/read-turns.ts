@@ -1,4 +1,5 @@
-import { afterOthers, type Clock } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 
 /** About 256 reads of a network disk. A limit on their number would starve a busy process whose reads the page cache serves. */
 const msPerTurn = 128

@@ -1,5 +1,5 @@
-import { limitRepeats, type Logger } from '@quorate/base'
-import { within } from '@quorate/base/internal'
+import type { Logger } from '@quorate/base'
+import { limitRepeats, within } from '@quorate/base/internal'
 import { StoreError } from '../errors.ts'
 import type { EventIndex } from '../event-index/event-index.ts'
 import { Indexer } from '../event-index/indexer.ts'

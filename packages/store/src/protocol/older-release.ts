@@ -3,14 +3,8 @@
  * release 0.13 was the first with version 2.
  */
 import { errorCode } from '@quorate/base'
-import {
-  apiVersions,
-  type RpcClient,
-  RpcError,
-  type RpcRequestOptions,
-  TransportError,
-} from '@quorate/transport'
-import { unsupportedRelease } from '@quorate/transport/internal'
+import { type RpcClient, RpcError, type RpcRequestOptions, TransportError } from '@quorate/transport'
+import { apiVersions, unsupportedRelease } from '@quorate/transport/internal'
 import { upgradePending } from '../errors.ts'
 import { type Delivery, executeApi, executeVersion, type TaggedResponse } from './command-api.ts'
 import { decodeRequests, encodeReplies } from './messages/command-messages.ts'

@@ -1,5 +1,4 @@
-import { isInstance } from '@quorate/base'
-import { errorMessage, errorText, inspected, propertyOf } from '@quorate/base/internal'
+import { errorMessage, errorText, inspected, isInstance, propertyOf } from '@quorate/base/internal'
 import type { Asker } from './asker.ts'
 import { reasonIn, StoreError } from '../errors.ts'
 import type { Advance } from '../state-machine/system/consumer-rows.ts'

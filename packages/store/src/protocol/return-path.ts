@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { type ResponseGate, responseGateOf } from '@quorate/transport/internal'
 import type { RequestContext } from '@quorate/transport'
 import type { Asker } from './asker.ts'

@@ -1,4 +1,5 @@
-import { assertInvariant, type Random } from '@quorate/base'
+import type { Random } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { BlockReader } from './block-reader.ts'
 import { type Files, fileIds, type ReadAt } from './files.ts'
 import { type Manifest, writeManifest } from './manifest.ts'

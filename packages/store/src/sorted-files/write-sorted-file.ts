@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import type { Files } from './files.ts'
 import { filterHash, writeFilter } from './filter.ts'

@@ -1,4 +1,4 @@
-import { warningLogger } from '@quorate/base'
+import { warningLogger } from '@quorate/base/internal'
 import { ProjectionMachine } from '../features/projections/projection-machine.ts'
 import type { Projection } from '../features/projections/projection.ts'
 import { matches, parseQuery } from '../protocol/history/query.ts'

@@ -2,7 +2,8 @@
 import { openMemoryLog } from '@quorate/log/memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, localOrdering, openStore, partOf, scope, table } from '../../src/index.ts'
+import { command, openStore, partOf, scope, table } from '../../src/index.ts'
+import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 
 const notes = table(1, { id: z.int(), text: z.string() }, { key: 'id' })
 const write = command({ notes }, notes.fields, (tx, note) => tx.notes.set(note))

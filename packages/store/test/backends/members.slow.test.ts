@@ -221,7 +221,7 @@ t.test('the directory of one of several nodes cannot be opened as if it were alo
 
 t.test('a backend without members refuses membership calls', async (t) => {
   const { openMemoryLog } = await import('@quorate/log/memory')
-  const { localOrdering } = await import('../../src/index.ts')
+  const { localOrdering } = await import('../../src/internal.ts')
   await using store = await openStore(definition, { log: localOrdering({ log: await openMemoryLog() }) })
   t.throws(() => store.members, { code: 'STORE_MEMBERS_FIXED' })
 })

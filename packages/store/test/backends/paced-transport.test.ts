@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { manualClock } from '@quorate/base/testing'
 import type { RaftRequest, RaftResponse } from '@quorate/raft'
 import t from 'tap'

@@ -3,7 +3,8 @@ import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import type { Test } from 'tap'
 import { z } from 'zod'
 import type { Any } from '../../../base/test/support/recorder.ts'
-import { command, event, localOrdering, openStore } from '../../src/index.ts'
+import { command, event, openStore } from '../../src/index.ts'
+import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 
 export const quiet = { logger: silentLogger }
 export const permanent = { ...quiet, history: 'permanent' } as const

@@ -17,13 +17,8 @@ import {
   reject,
   typesOf,
 } from '../../../base/test/support/recorder.ts'
-import {
-  backupStore,
-  localOrdering,
-  openTelemetryTraces,
-  restoreStore,
-  sharedOrdering,
-} from '../../src/index.ts'
+import { backupStore, openTelemetryTraces, restoreStore, sharedOrdering } from '../../src/index.ts'
+import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 import { MemoryBucket } from '../support/archiving.ts'
 import { SharedTable } from '../support/shared-table.ts'
 import { ann, open, quiet, paying } from './opening.ts'

@@ -1,6 +1,6 @@
 // Virtual time.
 import { until } from '@quorate/testkit'
-import { anonymous } from '@quorate/transport'
+import { anonymous } from '@quorate/transport/internal'
 import t, { type Test } from 'tap'
 import { type Any, fail, hang, record } from '../../../base/test/support/recorder.ts'
 import { placed, reading, served } from '../support/placed.ts'

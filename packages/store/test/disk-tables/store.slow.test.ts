@@ -11,13 +11,13 @@ import { z } from 'zod'
 import {
   backupStore,
   command,
-  localOrdering,
   moveStore,
   openStopped,
   openStore,
   restoreStore,
   sharedOrdering,
 } from '../../src/index.ts'
+import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
 import { SharedTable } from '../support/shared-table.ts'

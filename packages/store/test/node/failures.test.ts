@@ -4,15 +4,8 @@ import { openMemoryLog } from '@quorate/log/memory'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import {
-  command,
-  event,
-  localOrdering,
-  openStore,
-  type Ordering,
-  StoreError,
-  table,
-} from '../../src/index.ts'
+import { command, event, openStore, type Ordering, StoreError, table } from '../../src/index.ts'
+import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 
 const rows = table(1, { id: z.string() }, { key: 'id' })
 

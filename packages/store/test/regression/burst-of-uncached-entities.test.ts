@@ -1,5 +1,6 @@
 // Virtual time.
-import { afterOthers, silentLogger as logger } from '@quorate/base'
+import { silentLogger as logger } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import t from 'tap'
 import { z } from 'zod'
 import { EventIndex } from '../../src/event-index/event-index.ts'

@@ -1,5 +1,6 @@
 // Virtual time.
-import { closers, silentLogger, systemClock as clock, systemRandom as random } from '@quorate/base'
+import { silentLogger, systemClock as clock, systemRandom as random } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import { openRaft } from '@quorate/raft'
 import { until } from '@quorate/testkit'

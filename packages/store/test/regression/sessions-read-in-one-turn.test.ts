@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { manualClock, seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { ReadPace } from '../../src/node/events/read-pace.ts'

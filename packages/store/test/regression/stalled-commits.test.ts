@@ -3,7 +3,8 @@ import { manualClock, seededRandom } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { command, localOrdering, openStore, table } from '../../src/index.ts'
+import { command, openStore, table } from '../../src/index.ts'
+import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 
 // Found by `pnpm sim --cluster`: a broker waited for the answer to its heartbeat while the leader's disk stalled, and was fenced for
 // its silence.

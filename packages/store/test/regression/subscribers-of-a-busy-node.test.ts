@@ -1,5 +1,6 @@
 // Virtual time.
-import { afterOthers, silentLogger as logger, sleep, systemClock } from '@quorate/base'
+import { silentLogger as logger, sleep, systemClock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { EventIndex } from '../../src/event-index/event-index.ts'

@@ -2,7 +2,8 @@ import { PassThrough } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { openMemoryLog } from '@quorate/log/memory'
 import { z } from 'zod'
-import { backupStore, command, localOrdering, openStore, type Store, table } from '../../src/index.ts'
+import { backupStore, command, openStore, type Store, table } from '../../src/index.ts'
+import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 
 const accounts = table(1, { id: z.int(), balance: z.int() }, { key: 'id' })
 const open = command({ accounts }, { count: z.int() }, (tx, { count }) => {

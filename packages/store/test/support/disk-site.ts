@@ -1,4 +1,5 @@
-import { closers, silentLogger } from '@quorate/base'
+import { silentLogger } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { memoryNetwork } from '@quorate/transport-memory'
 import type { Test } from 'tap'
 import { connectStore, openStore } from '../../src/index.ts'

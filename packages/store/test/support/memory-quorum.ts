@@ -1,4 +1,5 @@
-import { closers, silentLogger, systemClock as clock, systemRandom as random } from '@quorate/base'
+import { silentLogger, systemClock as clock, systemRandom as random } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { createMemoryStorage, type MemoryStorage, openMemoryLog } from '@quorate/log/memory'
 import { openRaft } from '@quorate/raft'
 import type { Transport } from '@quorate/transport'

@@ -1,4 +1,5 @@
-import { closers, silentLogger } from '@quorate/base'
+import { silentLogger } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { freeAddress } from '@quorate/base/testing'
 import type { Test } from 'tap'
 import { z } from 'zod'

@@ -6,14 +6,8 @@ import {
 } from '@quorate/log/memory'
 import type { Test } from 'tap'
 import { z } from 'zod'
-import {
-  command,
-  localOrdering,
-  type Migration,
-  sharedOrdering,
-  type StoreOptions,
-  table,
-} from '../../src/index.ts'
+import { command, type Migration, sharedOrdering, type StoreOptions, table } from '../../src/index.ts'
+import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { SharedTable } from './shared-table.ts'
 

@@ -1,4 +1,5 @@
-import { type Clock, closers, silentLogger } from '@quorate/base'
+import { type Clock, silentLogger } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { manualClock, seededRandom } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
 import { openRaft } from '@quorate/raft'

@@ -1,4 +1,5 @@
-import { type Cancel, type Clock, isInstance, type Logger, Turn } from '@quorate/base'
+import type { Cancel, Clock, Logger } from '@quorate/base'
+import { isInstance, Turn } from '@quorate/base/internal'
 import { BytesInFlight } from './bytes-in-flight.ts'
 import { ConnectionGate } from './connection-gate.ts'
 import { ResponseTurns } from './response-turns.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { GateLimits } from './limits.ts'
 import type { ResponseGate } from './response-gate.ts'
 import type { ResponseTurns, WaitingConnection } from './response-turns.ts'

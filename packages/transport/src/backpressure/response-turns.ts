@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { type GateLimits, gateLimits } from './limits.ts'
 
 /** A connection with requests that wait for room. */

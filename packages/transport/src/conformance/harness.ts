@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { TransportError } from '../errors.ts'
 import type { TransportErrorCode } from '../errors.ts'
 import type { Address, Connection, Listener, ListenOptions, RequestHandler, Transport } from '../transport.ts'

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { aborted, echo, observed, rejectsWith, silence, turns } from './harness.ts'
 import type { Scenario } from './harness.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { echo, pattern, rejectsWith } from './harness.ts'
 import type { Scenario } from './harness.ts'
 

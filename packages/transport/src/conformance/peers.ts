@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import type { Peer, RequestHandler } from '../transport.ts'
 import { echo, rejectsWith } from './harness.ts'
 import type { Scenario } from './harness.ts'

@@ -6,7 +6,6 @@ import {
   errorCode,
   integer,
   type Logger,
-  loggerOption,
   matching,
   number,
   onlyFields,
@@ -16,6 +15,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
+import { loggerOption } from '@quorate/base/internal'
 import { TransportError } from '../errors.ts'
 import type { Address, Transport } from '../transport.ts'
 import type { Api } from './api.ts'

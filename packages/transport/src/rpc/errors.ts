@@ -1,4 +1,4 @@
-import { withoutStack } from '@quorate/base'
+import { withoutStack } from '@quorate/base/internal'
 import { TransportError } from '../errors.ts'
 
 /** Codes the RPC layer itself uses. A handler may use any code of its own beside them. */

@@ -6,7 +6,6 @@ import {
   integer,
   list,
   type Logger,
-  loggerOption,
   matching,
   onlyFields,
   optional,
@@ -14,6 +13,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
+import { loggerOption } from '@quorate/base/internal'
 import type { Address, Listener, Transport } from '../transport.ts'
 import type { Api, HandledApi } from './api.ts'
 import type { Authentication } from './authentication.ts'

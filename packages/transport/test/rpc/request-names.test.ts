@@ -1,5 +1,6 @@
 import t from 'tap'
-import { FrameKind, requestNames } from '../../src/index.ts'
+import { FrameKind } from '../../src/index.ts'
+import { requestNames } from '../../src/rpc/request-names.ts'
 import { encodeAnswer, encodeRequest } from '../../src/rpc/envelope.ts'
 
 t.test('requests of known APIs have their names, and nothing else has one', async (t) => {

@@ -11,7 +11,7 @@
  *   not stay in a quiet journal. No write waits for it.
  */
 import { join } from 'node:path'
-import { afterOthers, assertInvariant } from '@quorate/base'
+import { afterOthers, assertInvariant } from '@quorate/base/internal'
 import type { CatalogPlace } from './catalog.ts'
 import { Progress } from './checkpoints.ts'
 import { byteLengthOf, type DiskFile } from './disk.ts'

@@ -1,4 +1,5 @@
-import { backgroundClock, type Cancel, type Clock, limitRepeats, type Logger } from '@quorate/base'
+import type { Cancel, Clock, Logger } from '@quorate/base'
+import { backgroundClock, limitRepeats } from '@quorate/base/internal'
 import { LogError } from '@quorate/log'
 import { visitAll } from '../../serial.ts'
 import { Admission } from '../admission.ts'

@@ -8,16 +8,8 @@
  * - No file of a damaged log is overwritten, cut or removed, except by a salvage. What only the journal has goes to new files.
  */
 import { join } from 'node:path'
-import {
-  assertInvariant,
-  type Batch,
-  type Clock,
-  errorCode,
-  type Logger,
-  nextOffset,
-  type Offset,
-  sleep,
-} from '@quorate/base'
+import { type Batch, type Clock, errorCode, type Logger, nextOffset, type Offset, sleep } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { LogError } from '@quorate/log'
 import { isDamage } from '../../errors.ts'
 import { none, orNone } from '../../lists.ts'

@@ -1,4 +1,5 @@
-import { type Clock, errorCode, type Logger, raceSignal, type Random, sleep } from '@quorate/base'
+import { type Clock, errorCode, type Logger, type Random, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { CoordinationError } from '../../errors.ts'
 import { isPassing } from '../../passing.ts'
 import { Session } from '../../session/session.ts'

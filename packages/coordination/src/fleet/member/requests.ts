@@ -1,4 +1,5 @@
-import { type Clock, Turn } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { Turn } from '@quorate/base/internal'
 import { Refusal } from '@quorate/store'
 import { CoordinationError } from '../../errors.ts'
 import type { OpenedSession, SessionRequests } from '../../session/session.ts'

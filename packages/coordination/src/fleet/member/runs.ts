@@ -1,13 +1,5 @@
-import {
-  backoffMs,
-  type Cancel,
-  type Clock,
-  isInstance,
-  type Logger,
-  type Random,
-  sleep,
-} from '@quorate/base'
-import { errorMessage, inspected, propertyOf } from '@quorate/base/internal'
+import { backoffMs, type Cancel, type Clock, type Logger, type Random, sleep } from '@quorate/base'
+import { errorMessage, inspected, isInstance, propertyOf } from '@quorate/base/internal'
 import { CoordinationError } from '../../errors.ts'
 import { checkedSignal, type Hold } from '../../locks/hold.ts'
 import type { Session } from '../../session/session.ts'

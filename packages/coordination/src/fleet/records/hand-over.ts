@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { unset } from '@quorate/store'
 import type { Assignment, MemberRow, Records, UnitRow } from './tables.ts'
 

@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import type { CommandAt } from '@quorate/store'
 import { z } from 'zod'
 import { first, limits } from '../limits.ts'

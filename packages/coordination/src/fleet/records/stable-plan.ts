@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 
 /*
  * The choices of `placeStably`. They are planned before anything is written, so a unit moves at most once in a step.

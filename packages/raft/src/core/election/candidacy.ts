@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { NodeId, VoteRequest } from '../../messages.ts'
 import { isVotePromised } from '../follower/vote-promise.ts'
 import { envelopeOfLeader } from '../quorum-membership.ts'

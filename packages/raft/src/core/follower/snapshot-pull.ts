@@ -1,4 +1,5 @@
-import { assertInvariant, type SnapshotId } from '@quorate/base'
+import type { SnapshotId } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { FetchSnapshotResponse, SnapshotChunk } from '../../messages.ts'
 import { envelopeOfFollower } from '../quorum-membership.ts'
 import type { NamedQuorum } from '../voters/voter-history.ts'

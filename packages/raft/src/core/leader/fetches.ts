@@ -1,4 +1,5 @@
-import { assertInvariant, type SnapshotId } from '@quorate/base'
+import type { SnapshotId } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { FetchRequest, FetchSnapshotRequest, NodeId } from '../../messages.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Leader, ParkedFetch } from '../state/roles.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { NodeId } from '../../messages.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Leader, ReplicaProgress, Transition } from '../state/roles.ts'

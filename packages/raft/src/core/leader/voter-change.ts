@@ -1,4 +1,5 @@
-import { assertInvariant, type Offset } from '@quorate/base'
+import type { Offset } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { NamedVoter, Voter } from '../../messages.ts'
 import { controlBatch, ControlRecordType } from '../control-records.ts'
 import type { VoterChangeOutcome } from '../effects.ts'

@@ -1,4 +1,5 @@
-import { assertInvariant, encodedBytes, nextOffset, type Offset } from '@quorate/base'
+import { encodedBytes, nextOffset, type Offset } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { FetchRequest, FetchResponse } from '../../messages.ts'
 
 /** The most fetches that a voter has in flight. */

@@ -1,11 +1,5 @@
-import {
-  assertInvariant,
-  type Batch,
-  type Epoch,
-  type EpochStart,
-  type Offset,
-  type SnapshotId,
-} from '@quorate/base'
+import type { Batch, Epoch, EpochStart, Offset, SnapshotId } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { DivergingEpoch } from '../../messages.ts'
 import type { WriteId } from '../effects.ts'
 

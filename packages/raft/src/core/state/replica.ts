@@ -1,13 +1,5 @@
-import {
-  assertInvariant,
-  type Batch,
-  type Epoch,
-  type HardState,
-  type LogWrite,
-  type Offset,
-  type SnapshotId,
-  type Vote,
-} from '@quorate/base'
+import type { Batch, Epoch, HardState, LogWrite, Offset, SnapshotId, Vote } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { Random } from '@quorate/base'
 import { maxNodeId, type NodeId, type SnapshotChunk, type Voter } from '../../messages.ts'
 import type { CoreConfig } from '../config.ts'

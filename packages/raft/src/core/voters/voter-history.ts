@@ -1,4 +1,5 @@
-import { assertInvariant, type Offset } from '@quorate/base'
+import type { Offset } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { NodeId, Voter } from '../../messages.ts'
 import { type Disk, findVoter } from './quorum.ts'
 

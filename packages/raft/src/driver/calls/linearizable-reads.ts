@@ -1,4 +1,5 @@
-import { type Offset, Turn } from '@quorate/base'
+import type { Offset } from '@quorate/base'
+import { Turn } from '@quorate/base/internal'
 import { majority } from '../../core/voters/quorum.ts'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'

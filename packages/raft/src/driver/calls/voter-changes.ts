@@ -1,4 +1,5 @@
-import { checked, fields, number, raceSignal } from '@quorate/base'
+import { checked, fields, number } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { VoterChangeOutcome } from '../../core/effects.ts'
 import { namedVoterSchema } from '../../core/voters/voter-schema.ts'
 import { RaftError, type RaftErrorCode } from '../../errors.ts'

@@ -1,4 +1,5 @@
-import { assertInvariant, type Batch, nextOffset, type Offset } from '@quorate/base'
+import { type Batch, nextOffset, type Offset } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { maxFetchesInFlight } from '../../core/state/fetch-stream.ts'
 import type { FetchRequest, FetchResponse, NodeId, RaftResponse } from '../../messages.ts'
 

@@ -1,4 +1,5 @@
-import { type Batch, type Cancel, errorCode, isInstance } from '@quorate/base'
+import { type Batch, type Cancel, errorCode } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import type { Effect } from '../../core/effects.ts'
 import { refusal } from '../../core/refusals.ts'
 import type { FetchRequest, FetchResponse, RaftRequest, RaftResponse } from '../../messages.ts'

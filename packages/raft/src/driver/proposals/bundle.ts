@@ -1,4 +1,5 @@
-import { assertInvariant, type Batch, BatchAttribute } from '@quorate/base'
+import { type Batch, BatchAttribute } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { NewPayload } from '../../core/events.ts'
 import { hasWholeHeader } from '../sessions/session-header.ts'
 

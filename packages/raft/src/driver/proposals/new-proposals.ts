@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { NewPayload } from '../../core/events.ts'
 import { bundled, bundleHeaderBytes, writeBundleHeader } from './bundle.ts'
 

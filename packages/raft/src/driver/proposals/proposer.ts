@@ -1,4 +1,4 @@
-import { raceSignal } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { Outcome, Proposal, SessionId } from '../../proposal.ts'

@@ -1,5 +1,4 @@
 import {
-  assertInvariant,
   type Batch,
   type Check,
   type Epoch,
@@ -9,6 +8,7 @@ import {
   type Offset,
   tuple,
 } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { ProposalPosition } from '../../proposal.ts'
 import { headerOf } from './session-header.ts'
 import { type SessionId, type SessionSequence } from '../../proposal.ts'

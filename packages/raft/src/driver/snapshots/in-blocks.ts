@@ -1,4 +1,4 @@
-import { raceSignal } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { PieceReader } from './piece-reader.ts'
 
 /**

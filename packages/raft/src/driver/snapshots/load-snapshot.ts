@@ -1,4 +1,5 @@
-import { errorCode, raceSignal } from '@quorate/base'
+import { errorCode } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { type SnapshotInfo, type Snapshots } from '@quorate/base'
 import type { Logger } from '@quorate/base'
 import type { StateMachine } from '../../ports.ts'

@@ -1,4 +1,5 @@
-import { type Offset, raceSignal, type SnapshotId, type SnapshotInfo } from '@quorate/base'
+import type { Offset, SnapshotId, SnapshotInfo } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { Effect } from '../../core/effects.ts'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'

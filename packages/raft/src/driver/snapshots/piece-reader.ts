@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { RaftError } from '../../errors.ts'
 import type { StateMachine } from '../../ports.ts'
 import type { StallWatch } from '../state-machine/stall-watch.ts'

@@ -1,12 +1,5 @@
-import {
-  assertInvariant,
-  type Cancel,
-  type Offset,
-  raceSignal,
-  type SnapshotInfo,
-  type Snapshots,
-} from '@quorate/base'
-import { errorMessage, overlapsSnapshots } from '@quorate/base/internal'
+import type { Cancel, Offset, SnapshotInfo, Snapshots } from '@quorate/base'
+import { assertInvariant, errorMessage, overlapsSnapshots, raceSignal } from '@quorate/base/internal'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { CoreLoop } from '../core-loop.ts'

@@ -1,16 +1,13 @@
 import {
-  afterOthers,
-  afterSending,
-  assertInvariant,
   type Batch,
   batchHeaderBytes,
   type Clock,
   type Epoch,
-  isInstance,
   type Logger,
   nextOffset,
   type Offset,
 } from '@quorate/base'
+import { afterOthers, afterSending, assertInvariant, isInstance } from '@quorate/base/internal'
 import { isControlBatch } from '../../core/control-records.ts'
 import { RaftError } from '../../errors.ts'
 import type { Leadership, StateMachine } from '../../ports.ts'

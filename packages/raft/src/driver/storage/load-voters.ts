@@ -1,4 +1,5 @@
-import { assertInvariant, nextOffset, type Offset, type RaftLog } from '@quorate/base'
+import { nextOffset, type Offset, type RaftLog } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { votersIn } from '../../core/control-records.ts'
 import type { VoterHistoryStart, VotersAt } from '../../core/voters/voter-history.ts'
 

@@ -1,4 +1,5 @@
-import { assertInvariant, type Batch, batchHeaderBytes, nextOffset, type Offset } from '@quorate/base'
+import { type Batch, batchHeaderBytes, nextOffset, type Offset } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 
 /** The estimated memory overhead of a batch, beside its payload. */
 const batchOverheadBytes = 100

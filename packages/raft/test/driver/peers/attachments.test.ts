@@ -1,5 +1,6 @@
 import t, { type Test } from 'tap'
-import { maxAttachmentBytes, openRaft } from '../../../src/index.ts'
+import { openRaft } from '../../../src/index.ts'
+import { maxAttachmentBytes } from '../../../src/attachments.ts'
 import { manualClock, memoryQuorum, seededRandom } from '../../../src/testing/index.ts'
 
 const unanswered = { code: 'RAFT_LEADER_UNREACHABLE' }

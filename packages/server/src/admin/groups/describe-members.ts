@@ -1,4 +1,5 @@
-import { assignedTopics, type GroupDescription } from '@quorate/kafka'
+import type { GroupDescription } from '@quorate/kafka'
+import { assignedTopics } from '@quorate/kafka/internal'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import { ApiVersions, ConsumerGroupDescribe, DescribeGroups } from '@quorate/kafka-protocol/messages'
 import { assertNoError, type KafkaConnection } from '../../client/kafka-connection.ts'

@@ -4,11 +4,11 @@ import {
   AclOperation,
   ConfigResource,
   entityOf,
-  isSecret,
   PatternType,
   Permission,
   ResourceType,
 } from '@quorate/controller'
+import { isSecret } from '@quorate/controller/internal'
 import { nameOf } from '../names.ts'
 
 /** A node of the tree: a file or a directory. */

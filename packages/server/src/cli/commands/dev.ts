@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { type Command, InvalidArgumentError } from 'commander'
 import type { KafkaCluster } from '../../embedded/kafka-cluster.ts'
 import { ServerError } from '../../errors.ts'

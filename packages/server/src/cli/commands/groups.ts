@@ -1,4 +1,4 @@
-import { raceSignal } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { Command } from 'commander'
 import { type Group, groupPartitionsView, groupsView } from '../../admin/groups/output.ts'
 import { parseBootstrap } from '../../client/bootstrap.ts'

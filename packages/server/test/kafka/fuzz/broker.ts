@@ -1,7 +1,7 @@
 // The broker that the fuzzer starts. It reports the errors in its log, and answers each message with its peak memory and longest pause.
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { silentLogger } from '@quorate/base'
-import { topicNamed } from '@quorate/controller'
+import { topicNamed } from '@quorate/controller/internal'
 import { startKafka } from '../../../src/embedded/index.ts'
 import { topic } from './samples.ts'
 

@@ -1,6 +1,6 @@
 /** The simulation's lists of marks, as a definition. */
 import assert from 'node:assert/strict'
-import { randomId } from '@quorate/base'
+import { randomId } from '@quorate/base/internal'
 import type { SeededRandom } from '@quorate/base/testing'
 import { refuse } from '@quorate/store'
 import { packValue, unpackValue } from '@quorate/store/internal'

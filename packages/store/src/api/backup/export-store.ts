@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { type Replicated, writeReplicated } from '../../node/replica/snapshot.ts'
 import type { Store } from '../../assembly/store.ts'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'

@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import { readStart, type Replicated, ReplicatedReader } from '../../node/replica/snapshot.ts'
 import { recordedSchemaId } from '../../protocol/announcements.ts'

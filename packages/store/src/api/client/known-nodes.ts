@@ -1,4 +1,5 @@
-import { assertInvariant, type Clock, errorCode, limitRepeats, type Logger } from '@quorate/base'
+import { type Clock, errorCode, type Logger } from '@quorate/base'
+import { assertInvariant, limitRepeats } from '@quorate/base/internal'
 import { type Address, TransportError } from '@quorate/transport'
 import { clientClosed } from '../../client/calls/node-errors.ts'
 import {

@@ -1,5 +1,5 @@
-import { afterOthers, type Cancel, type Clock, type Logger, type Random, randomId } from '@quorate/base'
-import { within } from '@quorate/base/internal'
+import type { Cancel, Clock, Logger, Random } from '@quorate/base'
+import { afterOthers, randomId, within } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 
 /** Dependencies of {@link BackupSessions}. */

@@ -1,4 +1,4 @@
-import { limitRepeats } from '@quorate/base'
+import { limitRepeats } from '@quorate/base/internal'
 import { rpcClient } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { clientPages } from '../client/client-pages.ts'

@@ -1,4 +1,5 @@
-import { closers, systemClock, systemRandom } from '@quorate/base'
+import { systemClock, systemRandom } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { StoreError, upgradePending } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import { temporaryPlace } from '../../event-index/guarded-place.ts'

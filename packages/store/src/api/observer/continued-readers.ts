@@ -1,4 +1,5 @@
-import { errorCode, raceSignal } from '@quorate/base'
+import { errorCode } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { Change, ChangesOptions } from '../../node/watch/change.ts'
 import type { ChangeReader, Following } from '../../node/watch/following.ts'
 import type { Definition } from '../../schema/definition/parts.ts'

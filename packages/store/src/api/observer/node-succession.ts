@@ -1,4 +1,5 @@
-import { errorCode, type Logger, NewestValue } from '@quorate/base'
+import { errorCode, type Logger } from '@quorate/base'
+import { NewestValue } from '@quorate/base/internal'
 import { closed, stopped } from '../../client/calls/node-errors.ts'
 import type { StoreError } from '../../errors.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'

@@ -1,6 +1,7 @@
 import { access, readdir } from 'node:fs/promises'
 import { basename, resolve } from 'node:path'
-import { closers, errorCode } from '@quorate/base'
+import { errorCode } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { openLog, openSnapshots } from '@quorate/log'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { type Engine, passiveEngineOf } from '../../state-machine/engine.ts'

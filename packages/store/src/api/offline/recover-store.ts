@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { closers } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { openLog, openSnapshots } from '@quorate/log'
 import { RaftError, recoverAsSingleVoter, type Recovery } from '@quorate/raft'
 import { StoreError } from '../../errors.ts'

@@ -1,6 +1,6 @@
 import { errorCode, type Offset, type SnapshotInfo, type Snapshots, systemClock } from '@quorate/base'
 import { type Log, LogError } from '@quorate/log'
-import { readPreamble } from '@quorate/raft'
+import { readPreamble } from '@quorate/raft/internal'
 import type { Definition, Image, RecordOf } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'

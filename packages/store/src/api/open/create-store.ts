@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
-import { type Random, randomId, systemRandom } from '@quorate/base'
+import { type Random, systemRandom } from '@quorate/base'
+import { randomId } from '@quorate/base/internal'
 import { type Identity, layoutOf, openIdentity, readIdentity } from './identity.ts'
 
 /** Options of {@link createStore}. */

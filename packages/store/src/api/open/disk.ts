@@ -1,4 +1,5 @@
-import { type Closers, type Random, type RaftLog, randomId, type Snapshots } from '@quorate/base'
+import type { Random, RaftLog, Snapshots } from '@quorate/base'
+import { type Closers, randomId } from '@quorate/base/internal'
 import { openLog, openSnapshots } from '@quorate/log'
 import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import { anonymousObserver } from '@quorate/raft'

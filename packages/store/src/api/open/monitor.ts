@@ -1,4 +1,5 @@
-import { guardedMetrics, type Logger, type MetricsPort } from '@quorate/base'
+import type { Logger, MetricsPort } from '@quorate/base'
+import { guardedMetrics } from '@quorate/base/internal'
 import type { Address } from '@quorate/transport'
 import { withMessage } from '../../features/consumers/client/consumer-management.ts'
 import { Transfer } from '../../client/events/transfer.ts'

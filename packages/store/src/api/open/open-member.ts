@@ -1,5 +1,4 @@
-import { closers } from '@quorate/base'
-import { withDefaults } from '@quorate/base/internal'
+import { closers, withDefaults } from '@quorate/base/internal'
 import { openRaft, type RaftNode, type RaftOptions, type RaftTransport } from '@quorate/raft'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { guardCopy } from '../../backends/raft/copy-guard.ts'

@@ -1,4 +1,4 @@
-import { closers } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { openRaft, type RaftTransport } from '@quorate/raft'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { RaftOrdering } from '../../backends/raft/raft-ordering.ts'

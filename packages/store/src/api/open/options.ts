@@ -1,6 +1,7 @@
 import { resolve } from 'node:path'
 import type { Clock, Logger, Random } from '@quorate/base'
-import { maxNodeId, type RaftOptions, type RaftTuning } from '@quorate/raft'
+import type { RaftOptions, RaftTuning } from '@quorate/raft'
+import { maxNodeId } from '@quorate/raft/internal'
 import type {
   Address,
   Authentication,

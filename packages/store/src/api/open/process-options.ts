@@ -1,5 +1,6 @@
-import { childLogger, type Clock, type Logger, type Random, systemClock, systemRandom } from '@quorate/base'
-import { maxNodeId } from '@quorate/raft'
+import { type Clock, type Logger, type Random, systemClock, systemRandom } from '@quorate/base'
+import { childLogger } from '@quorate/base/internal'
+import { maxNodeId } from '@quorate/raft/internal'
 import type { LoginCredentials } from '@quorate/transport'
 import { z } from 'zod'
 import { defaultLogger } from '../../problems/default-logger.ts'

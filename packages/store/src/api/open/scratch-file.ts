@@ -1,7 +1,8 @@
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { randomId, systemRandom } from '@quorate/base'
+import { systemRandom } from '@quorate/base'
+import { randomId } from '@quorate/base/internal'
 import { openFile } from '@quorate/base/internal-files'
 import type { ScratchFile, ScratchPlace } from '../../client/events/spool.ts'
 

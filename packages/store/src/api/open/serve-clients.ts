@@ -1,4 +1,4 @@
-import { type Closers } from '@quorate/base'
+import type { Closers } from '@quorate/base/internal'
 import { tcp } from '@quorate/transport-tcp'
 import { answerClient } from '../../backends/raft/client-requests.ts'
 import { openLink } from '../../backends/raft/link.ts'

@@ -1,6 +1,5 @@
 /** Events as JSON. What JSON lacks is an object with one property, such as `{"$date":"2026-01-01T00:00:00.000Z"}`. */
-import { isInstance } from '@quorate/base'
-import { isPlainObject } from '@quorate/base/internal'
+import { isInstance, isPlainObject } from '@quorate/base/internal'
 import { maxDepth } from '../../schema/bytes/byte-reader.ts'
 import type { Shape } from '../../schema/codecs/shape.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'

@@ -1,12 +1,5 @@
-import {
-  afterOthers,
-  type Batch,
-  type Clock,
-  type Offset,
-  type RaftLog,
-  type Snapshots,
-  systemClock,
-} from '@quorate/base'
+import { type Batch, type Clock, type Offset, type RaftLog, type Snapshots, systemClock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import type { EarlierSnapshot, Follower, OrderedBatch, Ordering, Position } from '../../protocol/ordering.ts'
 import { purgeLog } from '../purge-log.ts'

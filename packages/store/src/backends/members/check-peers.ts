@@ -1,4 +1,5 @@
-import { type Clock, errorCode, limitRepeats, type Logger, sleep } from '@quorate/base'
+import { type Clock, errorCode, type Logger, sleep } from '@quorate/base'
+import { limitRepeats } from '@quorate/base/internal'
 import type { NodeId, RaftNode } from '@quorate/raft'
 import type { Address } from '@quorate/transport'
 import { decodeView, encodeViewQuestion } from '../../protocol/messages/view-message.ts'

@@ -1,4 +1,5 @@
-import { type Clock, errorCode, guardedMetrics, type Logger, sleep, type Snapshots } from '@quorate/base'
+import { type Clock, errorCode, type Logger, sleep, type Snapshots } from '@quorate/base'
+import { guardedMetrics } from '@quorate/base/internal'
 import type { Log } from '@quorate/log'
 import { bounds, type Trouble } from '../../problems/problem.ts'
 

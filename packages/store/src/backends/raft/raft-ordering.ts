@@ -1,15 +1,14 @@
 import { crc32 } from 'node:zlib'
 import { type Batch, silentLogger, systemClock } from '@quorate/base'
 import { overlapsSnapshots } from '@quorate/base/internal'
-import {
-  type AttachmentHandler,
-  type Leadership as RaftLeadership,
-  maxAttachmentBytes,
-  type NodeId,
-  type RaftNode,
-  type RaftStatus,
-  readPreamble,
+import type {
+  AttachmentHandler,
+  Leadership as RaftLeadership,
+  NodeId,
+  RaftNode,
+  RaftStatus,
 } from '@quorate/raft'
+import { maxAttachmentBytes, readPreamble } from '@quorate/raft/internal'
 import type { Asker } from '../../protocol/asker.ts'
 import {
   asksForStore,

@@ -1,5 +1,6 @@
 import type { Batch, Offset, RaftLog } from '@quorate/base'
-import { isControlBatch, proposalsIn } from '@quorate/raft'
+import { isControlBatch } from '@quorate/raft'
+import { proposalsIn } from '@quorate/raft/internal'
 import type { OrderedBatch, Position } from '../../protocol/ordering.ts'
 import { orderedBatch, readLog } from '../read-log.ts'
 

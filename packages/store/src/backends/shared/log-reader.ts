@@ -1,4 +1,4 @@
-import { afterOthers, raceSignal } from '@quorate/base'
+import { afterOthers, raceSignal } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import { attachSpans, detachSpans } from '../../protocol/detached-spans.ts'
 import type { Follower, OrderedBatch } from '../../protocol/ordering.ts'

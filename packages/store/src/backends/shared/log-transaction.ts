@@ -1,4 +1,5 @@
-import { raceSignal, type Random } from '@quorate/base'
+import type { Random } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import type { OrderingTransaction, TransactionRead } from '../../protocol/ordering.ts'
 import { encodeEntry } from './entry-codec.ts'

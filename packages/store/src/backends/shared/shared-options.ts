@@ -4,7 +4,6 @@ import {
   type Clock,
   integer,
   type Logger,
-  loggerOption,
   number,
   onlyFields,
   optional,
@@ -15,6 +14,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
+import { loggerOption } from '@quorate/base/internal'
 import type { Address, Transport } from '@quorate/transport'
 
 /** Options of every backend that is built on a shared log. */

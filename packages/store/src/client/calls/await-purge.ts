@@ -1,4 +1,5 @@
-import { type Clock, errorCode, raceSignal, sleep } from '@quorate/base'
+import { type Clock, errorCode, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import {
   decodePurgeProgress,

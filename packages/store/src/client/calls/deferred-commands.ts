@@ -1,4 +1,5 @@
-import { assertInvariant, type Cancel, type Clock } from '@quorate/base'
+import type { Cancel, Clock } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { BackpressureLimits } from '../../protocol/backpressure-limits.ts'
 
 /**

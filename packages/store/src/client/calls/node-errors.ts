@@ -1,5 +1,5 @@
-import { errorCode, isInstance, type Logger } from '@quorate/base'
-import { errorMessage } from '@quorate/base/internal'
+import { errorCode, type Logger } from '@quorate/base'
+import { errorMessage, isInstance } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 
 /** Logs the stack of a bug in a command on the node that ran it: a remote caller receives only the message. */

@@ -1,5 +1,6 @@
 import { AsyncResource } from 'node:async_hooks'
-import { type Clock, limitRepeats, type Logger } from '@quorate/base'
+import type { Clock, Logger } from '@quorate/base'
+import { limitRepeats } from '@quorate/base/internal'
 import { Answer, type CommandRequest, type LeaderTimes, type Reply } from '../../protocol/reply.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import { Refusal } from '../../state-machine/commands/refusal.ts'

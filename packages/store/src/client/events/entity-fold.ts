@@ -1,4 +1,5 @@
-import { afterOthers, type Clock, type Logger } from '@quorate/base'
+import type { Clock, Logger } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { decodeMetadata } from '../../protocol/history/call-options.ts'
 import { erasesAny } from '../../protocol/history/erasure.ts'

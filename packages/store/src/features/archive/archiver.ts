@@ -1,5 +1,5 @@
-import { type Cancel, raceSignal, sleep } from '@quorate/base'
-import { within } from '@quorate/base/internal'
+import { type Cancel, sleep } from '@quorate/base'
+import { raceSignal, within } from '@quorate/base/internal'
 import type { NodeArchiver } from '../../node/node-options.ts'
 import type { Replica } from '../../node/replica/replica.ts'
 import { Lag } from '../../node/status/lag.ts'

@@ -1,6 +1,7 @@
 import { mkdir, opendir, readdir, readFile, rename, rm, stat } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { errorCode, randomId, systemClock, systemRandom } from '@quorate/base'
+import { errorCode, systemClock, systemRandom } from '@quorate/base'
+import { randomId } from '@quorate/base/internal'
 import { syncDirectory } from '@quorate/base/durable-file'
 import { openFile } from '@quorate/base/internal-files'
 import { type Bucket, scannedNames } from './bucket.ts'

@@ -1,5 +1,5 @@
-import { type Clock, errorCode, raceSignal, sleep } from '@quorate/base'
-import { errorMessage } from '@quorate/base/internal'
+import { type Clock, errorCode, sleep } from '@quorate/base'
+import { errorMessage, raceSignal } from '@quorate/base/internal'
 import type { z } from 'zod'
 import { StoreError } from '../../errors.ts'
 import { type Bucket, scannedNames } from './bucket.ts'

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { text } from 'node:stream/consumers'
-import { type Random, randomId } from '@quorate/base'
+import type { Random } from '@quorate/base'
+import { randomId } from '@quorate/base/internal'
 import type { DiskState } from '../../disk-tables/disk-state.ts'
 import type { Stored, TableDirectory } from '../../disk-tables/table-directory.ts'
 import type { StoreError } from '../../errors.ts'

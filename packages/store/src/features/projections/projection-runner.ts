@@ -1,5 +1,5 @@
-import { type Cancel, errorCode, NewestValue } from '@quorate/base'
-import { errorText } from '@quorate/base/internal'
+import { type Cancel, errorCode } from '@quorate/base'
+import { errorText, NewestValue } from '@quorate/base/internal'
 import type { TableDirectory } from '../../disk-tables/table-directory.ts'
 import { StoreError } from '../../errors.ts'
 import type { Indexer } from '../../event-index/indexer.ts'

@@ -1,4 +1,5 @@
-import { backoffMs, type Clock, isInstance, type Logger, raceSignal, type Random, sleep } from '@quorate/base'
+import { backoffMs, type Clock, type Logger, type Random, sleep } from '@quorate/base'
+import { isInstance, raceSignal } from '@quorate/base/internal'
 import { firstCountedId, randomBatchId } from '../../protocol/ancestry.ts'
 import { schemaUpdate, withAnnouncements } from '../../protocol/announcements.ts'
 import { appendBytes } from '../../protocol/frame-limit.ts'

@@ -1,5 +1,5 @@
-import { raceSignal } from '@quorate/base'
-import { anonymous } from '@quorate/transport'
+import { raceSignal } from '@quorate/base/internal'
+import { anonymous } from '@quorate/transport/internal'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { type Batch, readBatch } from '../../protocol/batch-codec.ts'
 import type { EventEntry, ReceiptEntry } from '../../protocol/history/history-entry.ts'
 import type { HistoryState } from '../../protocol/history/history-state.ts'

@@ -1,4 +1,5 @@
-import { type Clock, EarliestTimer, limitRepeats, type Logger } from '@quorate/base'
+import { type Clock, EarliestTimer, type Logger } from '@quorate/base'
+import { limitRepeats } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Machine } from '../../state-machine/machine.ts'

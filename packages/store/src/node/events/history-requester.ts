@@ -1,4 +1,5 @@
-import { errorCode, raceSignal, sleep } from '@quorate/base'
+import { errorCode, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { historyCommand, historyRequests } from '../../protocol/history/pages.ts'
 import { noLeaderError } from '../../client/calls/node-errors.ts'
 import type { Caller } from '../../client/calls/caller.ts'

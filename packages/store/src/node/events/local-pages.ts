@@ -1,4 +1,5 @@
-import { afterOthers, type Clock } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'

@@ -1,4 +1,5 @@
-import { afterOthers, type Clock } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { HistoryEntry } from '../../protocol/history/history-entry.ts'
 import type { ReturnPath } from '../../protocol/return-path.ts'
 

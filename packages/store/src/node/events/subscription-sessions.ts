@@ -1,4 +1,5 @@
-import { afterOthers, type Clock, EarliestTimer, type Random } from '@quorate/base'
+import { type Clock, EarliestTimer, type Random } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { Asker } from '../../protocol/asker.ts'
 import { isNodeFailure } from '../../protocol/history/rejection.ts'
 import {

@@ -1,4 +1,4 @@
-import { anonymous } from '@quorate/transport'
+import { anonymous } from '@quorate/transport/internal'
 import { StoreError } from '../../errors.ts'
 import type { ReadTurns } from '../../event-index/read-turns.ts'
 import type { Call } from '../../protocol/history/call-options.ts'

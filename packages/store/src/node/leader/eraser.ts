@@ -1,4 +1,5 @@
-import { assertInvariant, sleep } from '@quorate/base'
+import { sleep } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { StoreError, upgradePending } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Erase } from '../../protocol/history/erase-option.ts'

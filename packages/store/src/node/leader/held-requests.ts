@@ -1,4 +1,5 @@
-import { assertInvariant, type Clock, EarliestTimer } from '@quorate/base'
+import { type Clock, EarliestTimer } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { Asker } from '../../protocol/asker.ts'
 import type { BackpressureLimits } from '../../protocol/backpressure-limits.ts'
 import type { CommandRequest } from '../../protocol/reply.ts'

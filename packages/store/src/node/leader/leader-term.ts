@@ -1,4 +1,5 @@
-import { type Clock, limitRepeats, type Logger, type Random } from '@quorate/base'
+import type { Clock, Logger, Random } from '@quorate/base'
+import { limitRepeats } from '@quorate/base/internal'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { CallChecks } from './call-checks.ts'

@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import type { Request } from '../../state-machine/engine.ts'
 import { detachResult } from '../../state-machine/commands/result.ts'
 import { StoreError } from '../../errors.ts'

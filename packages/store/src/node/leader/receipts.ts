@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { anonymous } from '@quorate/transport'
+import { anonymous } from '@quorate/transport/internal'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import { type ReceiptEntry, receiptLifetimeMs } from '../../protocol/history/history-entry.ts'

@@ -1,5 +1,5 @@
 import { channel } from 'node:diagnostics_channel'
-import { defer } from '@quorate/base'
+import { defer } from '@quorate/base/internal'
 import type { Any } from '../../schema/definition/any.ts'
 import type { Store } from '../../assembly/store.ts'
 

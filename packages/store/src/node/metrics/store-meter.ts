@@ -1,4 +1,5 @@
-import { type Clock, guardedMetrics, type Logger, Turn } from '@quorate/base'
+import type { Clock, Logger } from '@quorate/base'
+import { guardedMetrics, Turn } from '@quorate/base/internal'
 import type { Recipient } from '../../protocol/reply.ts'
 import { Refusal } from '../../state-machine/commands/refusal.ts'
 import type { StoreCounter, StoreDistribution, StoreGauge, StoreMetrics } from './metrics.ts'

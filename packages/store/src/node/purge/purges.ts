@@ -1,4 +1,4 @@
-import { limitRepeats, raceSignal } from '@quorate/base'
+import { limitRepeats, raceSignal } from '@quorate/base/internal'
 import { purgeCommand } from '../../protocol/history/purge-messages.ts'
 import { failure, type Reply } from '../../protocol/reply.ts'
 import { StoreError } from '../../errors.ts'

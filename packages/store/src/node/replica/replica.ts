@@ -1,4 +1,5 @@
-import { assertInvariant, type Clock, sleep } from '@quorate/base'
+import { type Clock, sleep } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { DiskState } from '../../disk-tables/disk-state.ts'
 import type { SavedTable } from '../../disk-tables/stored-layout.ts'
 import {

@@ -1,4 +1,5 @@
-import { type Clock, isInstance, sleep } from '@quorate/base'
+import { type Clock, sleep } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import type { DiskState } from '../../disk-tables/disk-state.ts'
 import { readSpans, type Spans, writeSpans } from '../../protocol/ancestry.ts'
 import { storedSchemaIn } from '../../protocol/announcements.ts'

@@ -1,5 +1,6 @@
 import { clusterAction } from '@quorate/raft-rpc'
-import { missingNeed, type Need, RpcError } from '@quorate/transport'
+import { type Need, RpcError } from '@quorate/transport'
+import { missingNeed } from '@quorate/transport/internal'
 import { StoreError } from '../../errors.ts'
 import type { Asker } from '../../protocol/asker.ts'
 import { type CommandRequest, failure, notLeader, type Reply } from '../../protocol/reply.ts'

@@ -1,5 +1,4 @@
-import { limitRepeats } from '@quorate/base'
-import { within } from '@quorate/base/internal'
+import { limitRepeats, within } from '@quorate/base/internal'
 import { leavingDisk } from '../../disk-tables/stored-layout.ts'
 import { defaultTableCacheBytes, TableDirectory } from '../../disk-tables/table-directory.ts'
 import { StoreError } from '../../errors.ts'

@@ -1,4 +1,5 @@
-import { type Cancel, NewestValue } from '@quorate/base'
+import type { Cancel } from '@quorate/base'
+import { NewestValue } from '@quorate/base/internal'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Progress } from './change-feed.ts'
 import type { Trouble } from '../../problems/problem.ts'

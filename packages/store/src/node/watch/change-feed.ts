@@ -1,4 +1,4 @@
-import { isInstance, type NewestValue } from '@quorate/base'
+import { isInstance, type NewestValue } from '@quorate/base/internal'
 import { DiskState } from '../../disk-tables/disk-state.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'

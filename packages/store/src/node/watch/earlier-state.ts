@@ -1,4 +1,5 @@
-import { afterOthers, type Clock, errorCode, type Logger } from '@quorate/base'
+import { type Clock, errorCode, type Logger } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { DiskState } from '../../disk-tables/disk-state.ts'
 import { readBatch } from '../../protocol/batch-codec.ts'
 import type { EarlierSnapshot, Ordering } from '../../protocol/ordering.ts'

@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { splitRecords } from '../../schema/record.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import { type PastRecords, readRecords, type RecordSource } from './read-records.ts'

@@ -1,4 +1,5 @@
-import { afterOthers, errorCode } from '@quorate/base'
+import { errorCode } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { State } from '../../state-machine/image/state.ts'
 import { LogPass, type LogPassOptions, type Stretch, type Wanted } from './log-pass.ts'
 

@@ -1,4 +1,4 @@
-import { NewestValue } from '@quorate/base'
+import { NewestValue } from '@quorate/base/internal'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { PartOptions } from '../node-options.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { splitRecords } from '../../schema/record.ts'

@@ -1,4 +1,4 @@
-import { isInstance, NewestValue } from '@quorate/base'
+import { isInstance, NewestValue } from '@quorate/base/internal'
 import type { ChangesOptions } from './change.ts'
 import type { ChangeFeed, SharedStart } from './change-feed.ts'
 import type { Definition } from '../../schema/definition/parts.ts'

@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { DiskState } from '../../disk-tables/disk-state.ts'
 import { RowMap } from '../../state-machine/image/row-map.ts'
 import type { State } from '../../state-machine/image/state.ts'

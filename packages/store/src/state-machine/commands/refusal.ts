@@ -1,4 +1,4 @@
-import { withoutStack } from '@quorate/base'
+import { withoutStack } from '@quorate/base/internal'
 
 /** A command's deliberate rejection. Return it: nothing is written, and `attempt` knows its type. */
 export class Refusal<Code extends string = string, Details = unknown> extends Error {

@@ -1,5 +1,4 @@
-import { isInstance } from '@quorate/base'
-import { errorText } from '@quorate/base/internal'
+import { errorText, isInstance } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import { RecordApplier } from '../apply/record-applier.ts'

@@ -14,13 +14,13 @@ import {
   command,
   exportBackup,
   exportStore,
-  localOrdering,
   openStore,
   restoreStore,
   table,
   value,
   verifyBackup,
 } from '../../../src/index.ts'
+import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
 import { bank, bytesOf, openBank } from '../../support/bank.ts'
 
 const inMemory = async () => ({ log: localOrdering({ log: await openMemoryLog() }) })

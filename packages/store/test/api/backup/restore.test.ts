@@ -8,13 +8,13 @@ import t from 'tap'
 import { setRecoveryMarker } from '../../../src/api/open/recovery-marker.ts'
 import {
   advanceStore,
-  localOrdering,
   openStore,
   recoverStore,
   restoreStore,
   sharedOrdering,
   type Store,
 } from '../../../src/index.ts'
+import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
 import { bank, bytesOf, openBank } from '../../support/bank.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 

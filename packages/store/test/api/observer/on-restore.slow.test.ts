@@ -1,6 +1,7 @@
 // Virtual time.
 import { cpSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs'
-import { closers, errorCode, silentLogger, sleep, systemClock } from '@quorate/base'
+import { errorCode, silentLogger, sleep, systemClock } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { eventually, until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'

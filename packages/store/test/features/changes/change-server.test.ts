@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterOthers, silentLogger } from '@quorate/base'
+import { silentLogger } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { manualClock, seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'

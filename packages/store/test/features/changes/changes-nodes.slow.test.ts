@@ -1,5 +1,6 @@
 // Virtual time.
-import { closers, silentLogger, systemClock, systemRandom } from '@quorate/base'
+import { silentLogger, systemClock, systemRandom } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { startProxy } from '@quorate/testkit'
 import { freeAddress, freePort } from '@quorate/base/testing'
 import t, { type Test } from 'tap'

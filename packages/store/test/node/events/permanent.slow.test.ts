@@ -7,7 +7,6 @@ import t from 'tap'
 import {
   advanceStore,
   backupStore,
-  localOrdering,
   moveStore,
   openStore,
   recoverStore,
@@ -15,6 +14,7 @@ import {
   sharedOrdering,
   type Store,
 } from '../../../src/index.ts'
+import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
 import { threePlaces } from '../../programs/everywhere.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
 import { SharedTable } from '../../support/shared-table.ts'

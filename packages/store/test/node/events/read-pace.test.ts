@@ -1,4 +1,5 @@
-import { afterOthers, systemClock } from '@quorate/base'
+import { systemClock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { ConnectionGate, ResponseTurns } from '@quorate/transport/internal'
 import t from 'tap'
 import { ReadPace } from '../../../src/node/events/read-pace.ts'

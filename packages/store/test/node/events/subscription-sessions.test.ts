@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { manualClock } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import t from 'tap'

@@ -3,7 +3,8 @@ import { manualClock, seededRandom } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, localOrdering, openStore } from '../../../src/index.ts'
+import { command, openStore } from '../../../src/index.ts'
+import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
 
 const ask = (answerDelayMs: number) =>
   command({}, { number: z.int() }, (_, { number }) => number, { answerDelayMs })

@@ -4,8 +4,9 @@ import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { command, localOrdering, openStore, storeEvents, table } from '../../../src/index.ts'
-import { publish } from '../../../src/node/metrics/events.ts'
+import { command, openStore, table } from '../../../src/index.ts'
+import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
+import { publish, storeEvents } from '../../../src/node/metrics/events.ts'
 
 const notes = table(1, { id: z.int() }, { key: 'id' })
 const note = command({ notes }, notes.fields, (tx, row) => tx.notes.set(row))

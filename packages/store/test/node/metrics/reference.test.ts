@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { storeEvents, storeMetrics } from '../../../src/index.ts'
+import { storeMetrics } from '../../../src/index.ts'
+import { storeEvents } from '../../../src/node/metrics/events.ts'
 
 const page = readFileSync(join(import.meta.dirname, '../../../../../docs/reference/observing.md'), 'utf8')
 

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
-import { closers, silentLogger } from '@quorate/base'
+import { silentLogger } from '@quorate/base'
+import { closers } from '@quorate/base/internal'
 import { type ResponseGate, responseGate } from '@quorate/transport/internal'
 import { freeAddress } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'

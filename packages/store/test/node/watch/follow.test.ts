@@ -4,14 +4,8 @@ import { manualClock } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
 import t from 'tap'
 import { z } from 'zod'
-import {
-  type Change,
-  type ChangeReader,
-  command,
-  localOrdering,
-  openStore,
-  table,
-} from '../../../src/index.ts'
+import { type Change, type ChangeReader, command, openStore, table } from '../../../src/index.ts'
+import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
 import { collect } from '../metrics/collect.ts'
 
 const rows = table(1, { key: z.string() }, { key: 'key' })

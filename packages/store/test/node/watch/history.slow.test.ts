@@ -5,15 +5,8 @@ import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import {
-  command,
-  event,
-  localOrdering,
-  openStore,
-  type Ordering,
-  type PastRecord,
-  table,
-} from '../../../src/index.ts'
+import { command, event, openStore, type Ordering, type PastRecord, table } from '../../../src/index.ts'
+import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
 
 const rows = table(1, { key: z.int(), text: z.string().default('') }, { key: 'key' })
 const Noted = event(2, { key: z.int() })

@@ -1,4 +1,5 @@
-import { errorCode, raceSignal, silentLogger } from '@quorate/base'
+import { errorCode, silentLogger } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { type ClientOptions, connectStore, type StoreClient, StoreError } from '@quorate/store'
 import { clusterProblems } from '@quorate/store/internal'
 import { parseBootstrap } from '../../../client/bootstrap.ts'

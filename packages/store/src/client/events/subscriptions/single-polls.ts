@@ -1,4 +1,4 @@
-import { raceSignal } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import type { Page, PageRequest } from '../../../protocol/history/pages.ts'
 import { type Ask, remotePage } from '../remote-pages.ts'
 

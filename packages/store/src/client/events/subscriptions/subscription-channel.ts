@@ -1,4 +1,5 @@
-import { afterOthers, type Clock } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import { StoreError } from '../../../errors.ts'
 import { encodePageRequest, type Page, type PageRequest } from '../../../protocol/history/pages.ts'
 import {

@@ -1,4 +1,5 @@
-import { type Clock, errorCode, type Logger, raceSignal, sleep } from '@quorate/base'
+import { type Clock, errorCode, type Logger, sleep } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { type StoreError, upgradePending } from '../../../errors.ts'
 import type { EventEntry } from '../../../protocol/history/history-entry.ts'
 import { historyCommand, historyRequests, type PageSource } from '../../../protocol/history/pages.ts'

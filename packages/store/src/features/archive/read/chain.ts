@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { StoreError } from '../../../errors.ts'
 import { holds } from '../../../protocol/ancestry.ts'
 import type { Manifest, Point } from '../format/documents.ts'

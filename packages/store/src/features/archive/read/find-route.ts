@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { StoreError } from '../../../errors.ts'
 import type { Spool } from '../../../client/events/spool.ts'
 import type { PurgeStart } from '../../../protocol/history/purge-state.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { type Batch, readBatch } from '../../../protocol/batch-codec.ts'
 import type { ArchivedBatch } from '../format/documents.ts'
 import { parsed } from '../format/envelope.ts'

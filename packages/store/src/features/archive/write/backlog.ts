@@ -1,4 +1,5 @@
-import { assertInvariant, type Clock } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { Replica } from '../../../node/replica/replica.ts'
 import type { Spans } from '../../../protocol/ancestry.ts'
 import { type Batch, noBatch, writeBatch } from '../../../protocol/batch-codec.ts'

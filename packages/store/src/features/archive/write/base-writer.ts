@@ -1,4 +1,5 @@
-import { assertInvariant, sleep } from '@quorate/base'
+import { sleep } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { takeBackup } from '../../../node/take-backup.ts'
 import { spansVersion } from '../../../protocol/ancestry.ts'
 import { busySchema, type Manifest, segmentsOf } from '../format/documents.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { holds } from '../../../protocol/ancestry.ts'
 import { encodeChunk, type Head, unknownHash } from '../format/documents.ts'
 import { type BaseName, chunkName, singleName } from '../format/names.ts'

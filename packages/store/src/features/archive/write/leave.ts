@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { holds, nextWriteMs } from '../../../protocol/ancestry.ts'
 import { noBatch } from '../../../protocol/batch-codec.ts'
 import type { Fork, Point } from '../format/documents.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { Exit } from '../format/documents.ts'
 import { type BaseName, exitName, folderOf, parseChunkName, parseSegmentName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'

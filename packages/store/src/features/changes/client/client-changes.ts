@@ -1,4 +1,5 @@
-import { errorCode, raceSignal } from '@quorate/base'
+import { errorCode } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { StoreError } from '../../../errors.ts'
 import { Retry, type RetryPolicy, type RetryPorts } from '../../../problems/retry.ts'
 import type { TableHandler } from '../../../state-machine/parts/table-handler.ts'

@@ -1,4 +1,4 @@
-import { raceSignal } from '@quorate/base'
+import { raceSignal } from '@quorate/base/internal'
 import { StoreError } from '../../../errors.ts'
 import {
   type ChangePage,

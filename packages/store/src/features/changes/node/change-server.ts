@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib'
-import { type Clock, limitRepeats, type Logger, type Random, sleep } from '@quorate/base'
+import { type Clock, type Logger, type Random, sleep } from '@quorate/base'
+import { limitRepeats } from '@quorate/base/internal'
 import { StoreError } from '../../../errors.ts'
 import { finalBatch } from '../../../protocol/batch-codec.ts'
 import {

@@ -1,4 +1,5 @@
-import { assertInvariant, type Cancel, type Clock, type Random } from '@quorate/base'
+import type { Cancel, Clock, Random } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import { StoreError } from '../../../errors.ts'
 import type { State } from '../../../state-machine/image/state.ts'
 import type { RowSelection } from '../row-selection.ts'

@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers } from '@quorate/base/internal'
 import type { State } from '../../../state-machine/image/state.ts'
 import { prefixIds, type RowSelection } from '../row-selection.ts'
 import type { TableHandler } from '../../../state-machine/parts/table-handler.ts'

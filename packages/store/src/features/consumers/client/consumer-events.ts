@@ -66,7 +66,7 @@ export class ConsumerEvents {
   async missed(): Promise<ReadPage> {
     const { after, until } = this.#term.catchUp!
     const page = await this.#page(after, until)
-    return this.decode(page, missedBy(this.#term.first.queries!.spans, this.#ports.engine.events))
+    return this.decode(page, missedBy(this.#term.first.queries.spans, this.#ports.engine.events))
   }
 
   /** The events at `offsets`, without those that were erased or do not match. */

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { PendingEvent } from '../../../state-machine/system/pending-events.ts'
 import type { Gate } from './breaker.ts'
 import { Schedule } from './schedule.ts'

@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant } from '@quorate/base/internal'
 import type { PendingEvent } from '../../../state-machine/system/pending-events.ts'
 
 /** The events of one key. Only `head` can be taken, and the others wait in order until it is removed. */

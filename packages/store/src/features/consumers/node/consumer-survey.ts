@@ -1,4 +1,5 @@
-import { afterOthers, type Clock, limitRepeats, type Logger } from '@quorate/base'
+import type { Clock, Logger } from '@quorate/base'
+import { afterOthers, limitRepeats } from '@quorate/base/internal'
 import type { StoreError } from '../../../errors.ts'
 import type { Trouble } from '../../../problems/problem.ts'
 import {
