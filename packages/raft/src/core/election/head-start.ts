@@ -5,7 +5,7 @@ import type { HeadStart, Role } from '../state/roles.ts'
 /*
  * The target of a transfer needs a round trip and a sync before its vote requests arrive, and a voter near the old leader needs
  * less. So every node that knows the target gives it a head start: it starts no election, and grants no other voter a pre-vote.
- * The second rule stops a voter that has not received the resignation, or that runs a release up to 0.10.
+ * The second rule stops a voter that has not received the resignation.
  */
 
 /** A head start that begins now. Writes pause for that long if the target is silent. */

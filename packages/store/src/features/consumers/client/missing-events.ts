@@ -7,7 +7,7 @@ const maxParkedOfOthers = maxParked / 2
 
 /** Whether a holder with another query has read the pending event at `offset`. If not, and the query does not find it, it was erased. */
 export function isOfOtherQuery({ term }: Pick<TermParts, 'term'>, offset: number): boolean {
-  const { current, spans } = term.first.queries ?? {}
+  const { current, spans } = term.first.queries
   return spans.some(({ query, after, until }) => query !== current && offset > after && offset <= until)
 }
 
