@@ -1,6 +1,6 @@
 // Virtual time.
 /** The data that only the calls of release 0.1 wrote, opened with the programs of the manual. */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLogger as logger } from '@quorate/base'
 import { controller } from '@quorate/controller'
@@ -43,7 +43,7 @@ async function recordsOf(path: string) {
 for (const [release, name, sums] of [
   ['ef621f8', 'defined-store', { apples: 7, pears: 5 }],
   ['ef621f8', 'two-stores', { apples: 7, pears: 5 }],
-  ['999d093f', 'defined-store', { apples: 7, 'りんご 🍎': 5 }],
+  ['999d093f', 'defined-store', { apples: 7, pears: 2, 'りんご 🍎': 5 }],
 ] as const)
   t.test(`${name} of ${release} is copied, also twice, into a store that accepts writes`, async (t) => {
     const directory = t.testdir()
@@ -65,12 +65,23 @@ t.test('each record has its type, its version, its fields as written and its pos
     [
       [1, 0, { name: 'apples', amount: 3 }, 1],
       [1, 0, { name: 'りんご 🍎', amount: 5 }, 1],
+      [1, 0, { name: 'pears', amount: 1 }, 1],
       [1, 1, later, 2],
+      [1, 1, { name: 'pears', amount: 1 }, 2],
     ],
   )
-  t.equal(records[1]!.offset, records[0]!.offset + 1, 'one write has consecutive offsets')
-  t.ok(records[2]!.offset > records[1]!.offset + 1, 'the election between the runs has an offset too')
+  t.same(
+    records.slice(0, 3).map(({ offset }) => offset - records[0]!.offset),
+    [0, 1, 2],
+    'also in a shared batch',
+  )
+  t.ok(records[3]!.offset > records[2]!.offset + 1, 'the election between the runs has an offset too')
   t.equal(new Date(records[0]!.timestampMs).getUTCFullYear(), 2027)
+})
+
+t.test('a path or a promise in place of the log is refused', async (t) => {
+  for (const log of ['./log', Promise.resolve()])
+    await t.rejects(Array.fromAsync(readDefinedStore(log as never)), TypeError)
 })
 
 t.test('openStore refuses the log of such a store, and names the reader', async (t) => {
@@ -125,8 +136,8 @@ t.test("three voters' own logs of metadata become a quorum that accepts writes",
   for (const store of stores) {
     await store.barrier()
     const { topics, partitions, brokers } = store.image
-    t.same(Array.from(topics, ({ name }) => name).toSorted(), ['later', 'orders'])
-    t.equal([...partitions].length, 4)
+    t.same(Array.from(topics, ({ name }) => name).toSorted(), ['later', 'orders', 'refunds', 'stock'])
+    t.equal([...partitions].length, 10)
     t.match([...brokers], [{ brokerId: 7, endPoints: [{ host: 'localhost', port: 9092 }] }])
   }
 })
@@ -140,8 +151,24 @@ t.test('own logs under other directory ids elect no leader', async (t) => {
   await t.rejects(stores[0]!.barrier(), { code: 'STORE_NO_LEADER' })
 })
 
+t.test('a path that has no log leaves no directory that would start empty', async (t) => {
+  const root = t.testdir()
+  const old = { clusterId: 'fixture', nodeId: 1, directoryId: 'directory-1' }
+  const directory = join(root, 'node-1')
+  await t.rejects(adoptLog(copyOf('999d093f', 'own-logs', root), directory, old), { code: 'LOG_NOT_FOUND' })
+  t.notOk(existsSync(directory))
+
+  await adoptLog(join(root, 'own-logs', 'log-1'), directory, old)
+  rmSync(join(directory, 'log'), { recursive: true })
+  await t.rejects(openDirectory(directory, old), { code: 'DIRECTORY_DAMAGED', message: /log is missing/ })
+})
+
 t.test('what the first form of openNode wrote into a later directory is converted', async (t) => {
   await using cluster = await startCluster(copyOf('999d093f', 'first-open-node', t.testdir()), [1])
   await cluster.json('topics grow orders --partitions 4')
-  t.match(await cluster.json('describe topics'), [{ name: 'orders', partitions: 4 }])
+  t.match(await cluster.json('describe topics'), [
+    { name: 'orders', partitions: 4 },
+    { name: 'refunds' },
+    { name: 'stock' },
+  ])
 })

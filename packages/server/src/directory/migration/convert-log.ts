@@ -1,6 +1,7 @@
 import { type Batch, nextOffset, type RaftLog } from '@quorate/base'
 import { type Controller, controller } from '@quorate/controller'
 import { isControlBatch } from '@quorate/raft'
+import { proposalsIn } from '@quorate/raft/internal'
 import { encodeStoreBatch } from '@quorate/store/internal-rows'
 import { ServerError } from '../../errors.ts'
 import { firstRecords, translatePayload } from './old-records.ts'
@@ -10,7 +11,7 @@ const readBytes = 1_048_576
 /**
  * Copies a metadata log of release 0.1 into the empty log `target`, with translated payloads.
  *
- * Each batch keeps its offsets and its epoch, and its new payload depends only on the batches up to it. Voters whose logs end
+ * Concurrent writes that shared a batch get one each. Each keeps its offsets and its epoch, and its new payload depends only on the batches up to it. Voters whose logs end
  * differently therefore still have equal batches wherever offset and epoch are equal, as Raft requires.
  *
  * @throws DIRECTORY_DAMAGED if a batch holds no metadata of that release; what the logs throw
@@ -42,7 +43,7 @@ export async function convertLog(source: RaftLog, target: RaftLog, clusterId: st
 
   for (let offset = 0; offset < source.endOffset;) {
     const batches = await source.read(offset, { maxBytes: readBytes })
-    await target.write({ batches: batches.map(convert) })
+    await target.write({ batches: batches.flatMap(proposalsIn).map(convert) })
     offset = nextOffset(batches.at(-1) as Batch)
   }
   if (source.hardState !== undefined) await target.write({ hardState: source.hardState })

@@ -25,10 +25,11 @@ export async function migrateDirectory(directory: string, identity: Identity): P
     throw new ServerError('DIRECTORY_DAMAGED', message, `Move ${metadata} elsewhere to migrate the old log`)
   }
   if (!(await hasOldLog(directory))) {
+    if (isOld) throw missingLog(directory)
     // Up to release 0.13, `openNode({ openLog })` wrote such payloads into the store's own log.
     const storeLog = join(metadata, 'log')
-    if (!(await holdsOldPayloads(storeLog).catch((cause: unknown) => missingLog(directory, isOld, cause))))
-      return
+    // Opening the store reports what is wrong with its log.
+    if (!(await holdsOldPayloads(storeLog).catch(() => false))) return
     await rename(storeLog, oldLogPath(directory))
     await syncDirectory(directory)
   }
@@ -54,9 +55,7 @@ async function convertInto(path: string, directory: string, identity: Identity):
   await convertLog(source, target, clusterId)
 }
 
-/** In today's layout, opening the store reports what is wrong with its log. */
-function missingLog(directory: string, isOld: boolean, cause: unknown): false {
-  if (!isOld) return false
+function missingLog(directory: string): ServerError {
   const action = 'Restore the directory from a backup, or format an empty one with quorate format --join'
-  throw new ServerError('DIRECTORY_DAMAGED', `${oldLogPath(directory)} is missing`, action, { cause })
+  return new ServerError('DIRECTORY_DAMAGED', `${oldLogPath(directory)} is missing`, action)
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { errorCode, nextOffset } from '@quorate/base'
 import { openLog } from '@quorate/log'
 import { isControlBatch } from '@quorate/raft'
+import { proposalsIn } from '@quorate/raft/internal'
 import { layoutOf } from '../layout.ts'
 
 /** A MessagePack array of two elements. A store's batch begins with its version, 1. */
@@ -34,7 +35,7 @@ export async function currentLogPath(directory: string): Promise<string> {
 export async function holdsOldPayloads(path: string): Promise<boolean> {
   await using log = await openLog({ path, readOnly: true })
   for (let offset = log.startOffset; offset < log.endOffset;) {
-    for (const batch of await log.read(offset)) {
+    for (const batch of (await log.read(offset)).flatMap(proposalsIn)) {
       if (!isControlBatch(batch)) return batch.payload[0] === oldPayloadStart
       offset = nextOffset(batch)
     }
