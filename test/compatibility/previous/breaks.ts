@@ -13,7 +13,16 @@ export interface OrderedBreak {
 }
 
 /** Empty this list when you record a release. */
-export const orderedBreaks: readonly OrderedBreak[] = []
+export const orderedBreaks: readonly OrderedBreak[] = [
+  {
+    // This refusal is esbuild's, because the bundle includes a library that must stay outside.
+    code: 'Dynamic require of',
+    test: 'release/test/install.integration.test.ts',
+    step: [
+      { file: 'docs/install.md', from: '--external:prom-client', to: '--external:@prometheus-io/client' },
+    ],
+  },
+]
 
 /** Runs test files. */
 export type RunTests = (files: readonly string[]) => Promise<{ passed: boolean; output: string }>
