@@ -59,7 +59,22 @@ t.test('a parsed input is refused until it is marked', async (t) => {
   )
 })
 
-t.test('so is a converted value that arrives in any other way', async (t) => {
+t.test('a command that skips invalid input cannot skip that refusal', async (t) => {
+  const taxes = (wrap: (net: unknown) => Any) =>
+    answerOf({}, {}, (tx) =>
+      [1, 'two', 3].flatMap((net) => {
+        try {
+          return [tax(tx, { net: wrap(net) })]
+        } catch {
+          return []
+        }
+      }),
+    )
+  t.throws(() => taxes((net) => net), unmarked('net'))
+  t.same(taxes(asInput), [100, 300])
+})
+
+t.test('a converted value that arrives in any other way is refused too', async (t) => {
   const price = command({ items }, {}, (tx) => tx.items.get(1)!.price)
   const forward = command({}, { net: z.number() }, (tx, input) => tax(tx, input))
   const ways: Record<string, readonly [uses: object, read: (tx: Any) => number]> = {
@@ -160,10 +175,10 @@ t.test('a literal is input if nothing converted can have reached the caller', as
 t.test(
   'a command that uses a part with the option passes input, also after a call that failed',
   async (t) => {
-    const careless = command({}, { net: cents }, (tx, input) => tax(tx, input))
+    const failing = command({}, { net: cents }, (tx) => tax(tx, { net: asInput('one') }))
     for (const uses of [{ items }, { inner }]) {
       const body = (tx: Any): unknown => {
-        t.throws(() => careless(tx, { net: 1 }), unmarked('net'))
+        t.throws(() => failing(tx, { net: 1 }), { code: 'STORE_INPUT_INVALID' })
         return [tax(tx, { net: 4 }), tax(tx, { net: 400 })]
       }
       t.same(answerOf(uses, {}, body), [400, 40_000])

@@ -152,6 +152,13 @@ t.test('only a schema that can change its own output needs the option', async (t
       .pipe(z.url({ normalize: true })),
     z.string().toLowerCase().normalize('NFKC').pipe(z.string()),
     z.object({ cents }).pipe(z.any()),
+    // Their own output can fail them.
+    z.string().trim().pipe(z.email()).default(''),
+    z
+      .string()
+      .pipe(z.email())
+      .catch(({ value }) => `bad:${value}`),
+    z.string().min(5).trim().pipe(z.string()),
     z.record(
       z.string().transform((key) => `${key}!`),
       z.int(),
@@ -162,10 +169,36 @@ t.test('only a schema that can change its own output needs the option', async (t
     t.equal(codeOf(schema), 'STORE_DEFINITION_INVALID', `transform ${i}`)
 })
 
-t.test('without the option, set parses every field, and patch only those that it names', async (t) => {
+t.test('without the option, set keeps an unchanged field that parsing could change', async (t) => {
   let today = 1
   const due = z.coerce.number().refine((day) => day >= today, 'it is over')
-  const tasks = table(1, { id: z.int(), due, done: z.boolean() }, { key: 'id' })
+  const code = z
+    .string()
+    .max(3)
+    .catch(({ value }) => `bad:${value}`)
+  const tasks = table(1, { id: z.int(), due, code, done: z.boolean() }, { key: 'id' })
+  const set = command({ tasks }, { changes: z.any() }, (tx, { changes }) =>
+    tx.tasks.set({ ...tx.tasks.get(1)!, ...changes }),
+  )
+  const row = { id: 1, due: 1, code: 'bad:abcdef', done: false }
+  const { when } = given({ tasks, set }, [{ type: 'tasks', set: row }])
+  today = 2
+  t.same(when.set({ changes: { done: true } }).image.tasks.get(1), { ...row, done: true })
+  t.same(when.set({ changes: { due: '3', code: 'long' } }).image.tasks.get(1), {
+    ...row,
+    due: 3,
+    code: 'bad:long',
+  })
+  t.throws(() => when.set({ changes: { due: 0 } }), {
+    code: 'STORE_RECORD_INVALID',
+    message: 'tasks.due: it is over',
+  })
+})
+
+t.test('set checks the other unchanged fields, and patch only those that it names', async (t) => {
+  let today = 1
+  const due = z.int().refine((day) => day >= today, 'it is over')
+  const tasks = table(1, { id: z.int(), due, done: z.coerce.boolean() }, { key: 'id' })
   const set = command({ tasks }, {}, (tx) => tx.tasks.set({ ...tx.tasks.get(1)!, done: true }))
   const patch = command({ tasks }, {}, (tx) => tx.tasks.patch(1, { done: true }))
   const { when } = given({ tasks, set, patch }, [{ type: 'tasks', set: { id: 1, due: 1, done: false } }])

@@ -181,7 +181,7 @@ export interface Scope<D extends Definition> {
 
 /** An ordinary function over a transaction, which other commands may call, and which `execute` runs on the leader. */
 export interface Command<U extends Uses, I extends Fields, Answer> {
-  (tx: Tx<U>, input: NewRow<I>): Answer
+  (tx: Tx<U>, input: NewRow<I> | ParsedRow<I>): Answer
   readonly kind: 'command'
   readonly uses: U
   readonly fields: I
@@ -258,7 +258,7 @@ export type Tx<U, Input = unknown> = {
         : U[Name] extends Event<infer F, Any, Any>
           ? U[Name] extends WritesOutput
             ? (event: OutputRow<F>) => void
-            : (event: NewRow<F>) => void
+            : (event: NewRow<F> | ParsedRow<F>) => void
           : U[Name] extends Fold<infer F, infer Own>
             ? U[Name] extends WritesOutput
               ? FoldWriter<F, Own, OutputRow<F>>

@@ -32,7 +32,7 @@ export type SomeOf<F extends Fields, K> = {
   readonly [Name in keyof Input<F> as Name extends K ? never : Name]?: Frozen<Input<F>[Name]> | undefined
 } & {}
 
-/** A parsed row, where transforms make its type differ from {@link NewRow}. Projections and snapshots write such rows. */
+/** A parsed row, where coercions or transforms make its type differ from {@link NewRow}. */
 export type ParsedRow<F extends Fields> = Output<F> extends Input<F> ? never : Row<F>
 /** The fields to change in a row, except those in `K`. {@link unset} clears a field. */
 export type Patch<F extends Fields, K> = {

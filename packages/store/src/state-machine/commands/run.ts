@@ -47,7 +47,7 @@ export function run(
     consumer?.assertAllows(advance!, leading.now)
     for (const plan of entities.usedBy(found) ?? none) transaction.entities.prepare(plan, input)
     const answer = bodyOf(found.command).run(transaction, found.scope, input)
-    transaction.assertEntitiesRead()
+    transaction.assertNotFailed()
     const isAgain = answer instanceof Again
     if (consumer !== undefined && isAgain)
       throw new StoreError(
@@ -74,7 +74,7 @@ export function run(
   } catch (error) {
     out.length = start
     compiled.effects.length = 0
-    transaction.assertEntitiesRead()
+    transaction.assertNotFailed()
     throw error
   } finally {
     transaction.end()
