@@ -75,7 +75,8 @@ export function olderLeader(command: string, { message }: RpcError): Failure {
 export function refuseOlderCaller(message: Uint8Array): TaggedResponse | undefined {
   if (message[0] === messageType.leader) return undefined
   const refusal = unsupportedRelease('the caller')
-  if (!isBundle(message)) throw refusal
+  // The client of an older relay may be current, and must try the other nodes.
+  if (!isBundle(message) || message[0] === messageType.onBehalf) throw refusal
   // A caller takes any other code as proof that its earlier attempts were not executed either, and an earlier leader may have executed one.
   const reply = { kind: 'failed', code: 'STORE_NOT_AUTHORIZED', message: refusal.message } as const
   return { message: encodeReplies(decodeRequests(message).map(() => reply)), votersTag: 0 }

@@ -7,14 +7,15 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { nodeOf } from '../../src/api/node-of.ts'
-import { command, connectStore, event, openStore, table } from '../../src/index.ts'
+import { command, connectStore, event, openStore, sharedOrdering, table } from '../../src/index.ts'
 import { announceCommand, announcementOf, encodeAnnouncement } from '../../src/protocol/announcements.ts'
-import { servedExecuteApi } from '../../src/protocol/command-api.ts'
-import { decodeReplies, encodeRequests } from '../../src/protocol/messages/command-messages.ts'
+import { executeApi, servedExecuteApi } from '../../src/protocol/command-api.ts'
+import { decodeReplies, encodeRequests, handedOn } from '../../src/protocol/messages/command-messages.ts'
 import { decodeLeader, encodeLeaderQuestion } from '../../src/protocol/messages/leader-message.ts'
 import { encodeWatchQuestion } from '../../src/protocol/messages/status-message.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
+import { SharedTable } from '../support/shared-table.ts'
 
 const notes = table(1, { id: z.int() }, { key: 'id' })
 const noted = event(2, { id: z.int() })
@@ -37,8 +38,11 @@ const executeUpTo = (newest: number) => ({
   versions: servedExecuteApi.versions.slice(0, newest + 1),
 })
 
-/** Three voters. Node 1 leads, behind a stand-in that passes every request on, and lists Execute up to the version `newest`. */
-async function setUp(t: Test, newest: number, options: object = {}) {
+/** With `twoVoters`, a current voter beside an older one is no majority. */
+const twoVoters = { peers: { 1: peers[1], 2: peers[2] } }
+
+/** Three voters by default. Node 1 leads, behind a stand-in that passes every request on, and lists Execute up to the version `newest`. */
+async function setUp(t: Test, newest: number, options: { peers?: object; history?: string } = {}) {
   const parts = new AsyncDisposableStack()
   t.teardown(() => parts.disposeAsync())
   const path = t.testdir()
@@ -48,7 +52,7 @@ async function setUp(t: Test, newest: number, options: object = {}) {
   const hidden = connect('hidden')
   const standIn = async (version: number) => {
     const handlers = [...raftApis, executeUpTo(version)].map((api: Any) =>
-      handle(api, (request) => hidden.request(api, request)),
+      handle(api, (request) => hidden.request(api.key === executeApi.key ? executeApi : api, request)),
     )
     return parts.use(
       await serveRpc({ transport: network.transport('stand-in'), address: peers[1], handlers }),
@@ -61,18 +65,26 @@ async function setUp(t: Test, newest: number, options: object = {}) {
   }
   const open = async (host: string, own: object = {}): Promise<Any> =>
     parts.use(
-      await openStore(definition, { peers, transport: network.transport(host), logger, ...options, ...own }),
+      await openStore(definition, {
+        peers,
+        transport: network.transport(host),
+        logger,
+        ...(options as object),
+        ...own,
+      }),
     )
   const nodes = await Promise.all(
-    [1, 2, 3].map((id) =>
-      open(`host-${id}`, {
-        id,
-        path: `${path}/${id}`,
-        ...(id === 1
-          ? { listen: 'hidden' }
-          : { clientListeners: [{ listen: `relay-${id}`, transport: network.transport(`host-${id}`) }] }),
-      }),
-    ),
+    Object.keys(options.peers ?? peers)
+      .map(Number)
+      .map((id) =>
+        open(`host-${id}`, {
+          id,
+          path: `${path}/${id}`,
+          ...(id === 1
+            ? { listen: 'hidden' }
+            : { clientListeners: [{ listen: `relay-${id}`, transport: network.transport(`host-${id}`) }] }),
+        }),
+      ),
   )
   await nodes[1].members.transferLeadership(2)
   await replace(newest)
@@ -113,38 +125,54 @@ t.test('each command of an older caller gets a failure that names both ways to u
       decodeReplies(await send(encodeRequests(Array.from([0, 1], (sequence) => ({ ...request, sequence }))))),
       [refused, refused],
     )
-    await t.rejects(send(encodeWatchQuestion()), { code: 'RPC_UNSUPPORTED_VERSION', message: advice })
+    const relayed = handedOn(encodeRequests([{ ...request, sequence: 2 }]), {
+      principal: 'User:ann',
+      remoteAddress: 'client',
+    })
+    for (const message of [encodeWatchQuestion(), relayed])
+      await t.rejects(send(message), { code: 'RPC_UNSUPPORTED_VERSION', message: advice })
   }
   t.equal(await nodes[1].execute.count({}), 0)
 })
 
-t.test('a candidate gets no vote on a connection that has shown an older release', async (t) => {
-  const { connect } = await setUp(t, 2)
-  const vote = {
-    type: 'vote',
-    clusterId: 'store',
-    epoch: 0,
-    candidateId: 3,
-    candidateDirectoryId: 'other',
-    voterId: 2,
-    lastEpoch: 0,
-    endOffset: 0,
-    preVote: true,
-  }
-  const voteApi = raftApis.find(({ name }) => /^vote$/i.test(name))!
-  const question = { clusterId: Buffer.from('store'), message: encodeLeaderQuestion() }
-  const older = connect(peers[2])
-  await older.request(executeUpTo(1), question)
-  await t.rejects(older.request(voteApi, vote), { message: advice })
-  const upgraded = connect(peers[2])
-  await upgraded.request(executeUpTo(2), question)
-  t.match(await upgraded.request(voteApi, vote), { type: 'vote' })
+t.test(
+  'current voters take the leadership from the only older one, and fail no command meanwhile',
+  async (t) => {
+    const { nodes, client, open } = await setUp(t, 1)
+    const callers = [
+      nodes[1],
+      nodes[2],
+      await open('observer'),
+      client(...Object.values(peers)),
+      client('relay-2'),
+    ]
+    const isOlderLeading = () => nodes[0].members.view().leaderId === 1
+    for (const id of [1, 2, 3]) {
+      await until(() => !isOlderLeading())
+      const transfer = nodes[1].members.transferLeadership(1).catch(() => undefined)
+      await until(isOlderLeading)
+      t.same(await Promise.all(callers.map((each) => each.execute.put({ id }))), Array(5).fill(id))
+      await transfer
+    }
+    await sleep(clock, 1_000)
+    t.match(await nodes[1].status(), { ready: true, problems: [] })
+  },
+)
+
+t.test('a current voter that has failed still counts towards that majority', async (t) => {
+  const { nodes } = await setUp(t, 1)
+  await nodes[1].members.transferLeadership(3)
+  await sleep(clock, 1_000)
+  await nodes[2].close()
+  await nodes[0].members.transferLeadership(1)
+  t.equal(await nodes[1].execute.put({ id: 1 }), 1)
+  t.equal(nodes[1].members.view().leaderId, 2)
 })
 
 t.test(
   'under an older leader, a node fails its commands and is not ready, until another leads',
   async (t) => {
-    const { nodes, open } = await setUp(t, 1)
+    const { nodes, open } = await setUp(t, 1, twoVoters)
     const observer = await open('observer')
     await sleep(clock, 1_000)
     const problem = {
@@ -156,7 +184,7 @@ t.test(
       await failsAtOnce(t, node.execute.put({ id: 1 }), notSent)
       t.match(await node.status(), { ready: false, problems: [problem] })
     }
-    await nodes[0].members.transferLeadership(3)
+    await nodes[0].members.transferLeadership(2)
     await sleep(clock, 1_000)
     for (const node of [nodes[1], observer]) {
       t.equal(await node.execute.count({}), 0)
@@ -166,20 +194,57 @@ t.test(
 )
 
 t.test('a leader that has become silent is not taken for an older one', async (t) => {
-  const { nodes, network } = await setUp(t, 1)
+  const { nodes, network } = await setUp(t, 1, twoVoters)
   await t.rejects(nodes[1].execute.put({ id: 1 }), notSent)
-  network.partition(['stand-in', 'other', 'host-1'], ['host-2', 'host-3'])
-  t.equal(await nodes[1].execute.put({ id: 2 }), 2)
+  network.partition(['stand-in', 'other', 'host-1'], ['host-2'])
+  await sleep(clock, 5_000)
+  await t.rejects(nodes[1].execute.put({ id: 2 }), { code: 'STORE_NO_LEADER' })
+  t.notOk((await nodes[1].status()).problems.some(({ code }: Any) => code === 'STORE_UPGRADE_PENDING'))
 })
 
+t.test(
+  'on a shared log, a node whose command has met an older leader is not ready, until another leads',
+  async (t) => {
+    await using parts = new AsyncDisposableStack()
+    const network = memoryNetwork()
+    const transport = network.transport('host')
+    const shared = new SharedTable(() => 0)
+    const open = async (own: object) =>
+      parts.use(
+        await openStore(definition, { log: sharedOrdering(shared.log(), { transport, ...own }), logger }),
+      )
+    const hidden = parts.use(rpcClient({ transport, address: 'hidden', clock, random }))
+    const api = executeUpTo(1)
+    parts.use(
+      await serveRpc({
+        transport,
+        address: 'older',
+        handlers: [handle(api, (request) => hidden.request(api, request))],
+      }),
+    )
+    const leader = await open({ listen: 'hidden', address: 'older' })
+    await leader.execute.put({ id: 1 })
+    const node = await open({ listen: 'current' })
+    await failsAtOnce(t, node.execute.put({ id: 2 }), notSent)
+    t.match(await node.status(), {
+      ready: false,
+      problems: [{ code: 'STORE_UPGRADE_PENDING', message: advice }],
+    })
+    await leader.close()
+    await sleep(clock, 2_000)
+    t.equal(await node.execute.count({}), 1)
+    t.match(await node.status(), { ready: true, problems: [] })
+  },
+)
+
 t.test('a client fails at once if the leader is older, or if it knows only older nodes', async (t) => {
-  const { client, nodes } = await setUp(t, 1)
-  const clients = [client(peers[1]), client(peers[2]), client('relay-2'), client(...Object.values(peers))]
+  const { client, nodes } = await setUp(t, 1, twoVoters)
+  const clients = [client(peers[1]), client(peers[2]), client('relay-2'), client(peers[1], peers[2])]
   for (const each of clients) await failsAtOnce(t, each.execute.put({ id: 1 }), notSent)
   const unreachable = { code: 'STORE_UNREACHABLE', message: advice }
   await failsAtOnce(t, clients[0]!.read.count({}), unreachable)
   await failsAtOnce(t, Array.fromAsync(clients[0]!.changes({ tables: ['notes'] })), unreachable)
-  await nodes[0].members.transferLeadership(3)
+  await nodes[0].members.transferLeadership(2)
   await sleep(clock, 1_000)
   for (const each of clients.slice(1)) t.equal(await each.execute.count({}), 0)
 })

@@ -90,7 +90,7 @@ export async function openMember(
       firstLoad,
       link: commands,
       refusal: () => access.refusal,
-      runsOlderRelease: link.runsOlderRelease,
+      releases: link.releases,
       isExempt: (other) => access.isExempt(other),
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),

@@ -4,6 +4,7 @@ import type { Trouble } from '../../problems/problem.ts'
 import type { MessageHandler } from '../../protocol/return-path.ts'
 import type { Position } from '../../protocol/ordering.ts'
 import type { RestoreWatch } from './restore-watch.ts'
+import type { ReleaseLink } from './leader-release.ts'
 
 /** Carries commands between the nodes of a store, beside Raft's messages. */
 export interface CommandLink {
@@ -45,8 +46,8 @@ export interface RaftOrderingOptions {
   ) => RaftNode
   /** Why another node has recently refused this one, if any has. */
   readonly refusal?: () => string | undefined
-  /** See `Link.runsOlderRelease`. */
-  readonly runsOlderRelease?: (id: number) => Promise<boolean>
+  /** @default the leader's release is not checked */
+  readonly releases?: ReleaseLink
   /** Whether `nodeOf` admits node `id` only as an observer. */
   readonly isExempt?: (id: number) => boolean
   /** Started with the node. @default none */

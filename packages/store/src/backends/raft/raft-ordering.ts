@@ -29,7 +29,7 @@ import type { Members } from '../../protocol/members.ts'
 import { QuorumMembers } from '../members/quorum-members.ts'
 import { viewOf, votes } from '../../protocol/quorum-view.ts'
 import { decodeMembersRequest, encodeMembersReply } from '../../protocol/messages/members-message.ts'
-import type { Address } from '@quorate/transport'
+import { type Address, TransportError } from '@quorate/transport'
 import type {
   EarlierSnapshot,
   Follower,
@@ -52,6 +52,7 @@ import { reportHealth } from '../../problems/backend-health.ts'
 import { type QuorumFacts, quorumTroubles, whyNoLeader } from './quorum-health.ts'
 import { afterExecution, nodeNotReady } from '../../protocol/not-executed.ts'
 import type { MessageHandler } from '../../protocol/return-path.ts'
+import { isOlderRelease } from '../../protocol/older-release.ts'
 import { LeaderRelease } from './leader-release.ts'
 
 /** The log backend on a Raft quorum. Raft's leader executes the commands. */
@@ -63,7 +64,7 @@ export class RaftOrdering implements Ordering {
   readonly #options: RaftOrderingOptions
   readonly #fail: (error: Error) => void
   readonly #closing = new AbortController()
-  readonly #leaderRelease: LeaderRelease
+  readonly #leaderRelease: LeaderRelease | undefined
   #raft: RaftNode | undefined
   #follower: Follower | undefined
   /** A purge overrides the option `keepHistoryBytes`. */
@@ -86,7 +87,14 @@ export class RaftOrdering implements Ordering {
   constructor(options: RaftOrderingOptions) {
     this.#options = options
     this.nodeId = options.raft.id
-    this.#leaderRelease = new LeaderRelease(options.runsOlderRelease, options.raft.clock ?? systemClock)
+    this.#leaderRelease =
+      options.releases &&
+      new LeaderRelease({
+        nodeId: this.nodeId,
+        link: options.releases,
+        voters: () => this.raft.status().voters.map(({ id }) => id),
+        clock: options.raft.clock ?? systemClock,
+      })
     this.maxFrameBytes = options.link?.maxFrameBytes
     this.#caughtUpAt = options.firstLoad?.offset ?? 0
     const failed = Promise.withResolvers<Error>()
@@ -133,7 +141,7 @@ export class RaftOrdering implements Ordering {
       leadership: (leadership) => {
         const told = this.#told(leadership)
         if (told.isOwn) this.#caughtUp(this.raft.status().appliedOffset)
-        if (!this.#closing.signal.aborted) this.#leaderRelease.check(told.isOwn ? undefined : told.leaderId)
+        if (!this.#closing.signal.aborted) this.#leaderRelease?.check(told.isOwn ? undefined : told.leaderId)
         follower.leadership(told)
         if (told.isOwn) resolve()
         this.#isTold = told.isOwn
@@ -247,7 +255,14 @@ export class RaftOrdering implements Ordering {
   ): Promise<Uint8Array> {
     const { link } = this.#options
     if (link === undefined) throw new Error('a single node has no peers')
-    return link.ask(leaderId, request, options)
+    try {
+      return await link.ask(leaderId, request, options)
+    } catch (cause) {
+      const isOfLeader = isOlderRelease(cause) && leaderId === this.raft.leadership.leaderId
+      if (isOfLeader && (await this.#leaderRelease?.replacesOlderLeader()))
+        throw new TransportError('TRANSPORT_UNREACHABLE', cause.message, { cause })
+      throw cause
+    }
   }
 
   async askWithFetch(leaderId: NodeId, request: Uint8Array): Promise<Uint8Array> {
@@ -269,6 +284,9 @@ export class RaftOrdering implements Ordering {
       if (answered !== undefined) return answered
       switch (request[0]) {
         case messageType.leader:
+          // A client would fail its commands at an older leader.
+          if (this.#leaderRelease?.trouble && (await this.#leaderRelease.replacesOlderLeader()))
+            return encodeLeader(undefined)
           return encodeLeader(leaderOf(this.raft, peers, asksForVoters(request)))
         case messageType.members:
           return encodeMembersReply(
@@ -348,7 +366,7 @@ export class RaftOrdering implements Ordering {
 
   async close(): Promise<void> {
     this.#closing.abort(new StoreError('STORE_CLOSED', 'the store was closed'))
-    this.#leaderRelease.check(undefined)
+    this.#leaderRelease?.check(undefined)
     this.#nextLeadership.resolve()
     await this.#raft?.close()
     await this.#options.release?.()
@@ -366,7 +384,7 @@ export class RaftOrdering implements Ordering {
 
   get #whyNoLeader(): string | undefined {
     return (
-      this.#leaderRelease.trouble?.message ??
+      this.#leaderRelease?.trouble?.message ??
       (this.#raft && whyNoLeader(this.#raft.status(), this.#options.refusal?.()))
     )
   }
@@ -394,12 +412,12 @@ export class RaftOrdering implements Ordering {
     const status = this.#hasStopped ? undefined : this.#raft?.status()
     if (status?.leaderId === undefined || status.isSkipping === true || this.#loading !== undefined)
       return false
-    return this.#leaderRelease.trouble === undefined && (!this.#facts.isListed || votes(status))
+    return this.#leaderRelease?.trouble === undefined && (!this.#facts.isListed || votes(status))
   }
 
   *#troubles(): Generator<Trouble | undefined, void, undefined> {
     const status = this.#raft?.status()
-    yield this.#leaderRelease.trouble
+    yield this.#leaderRelease?.trouble
     if (status !== undefined) yield* quorumTroubles(status, this.#facts)
     if (status?.isDamaged === true) this.#options.scrubber?.unreadable?.()
     for (const [nodeId, message] of this.#splits)
