@@ -157,7 +157,7 @@ t.test('only a schema that can change its own output needs the option', async (t
     z
       .string()
       .pipe(z.email())
-      .catch(({ value }) => `bad:${value}`),
+      .catch(({ value }) => `bad:${String(value)}`),
     z.string().min(5).trim().pipe(z.string()),
     z.record(
       z.string().transform((key) => `${key}!`),
@@ -175,7 +175,7 @@ t.test('without the option, set keeps an unchanged field that parsing could chan
   const code = z
     .string()
     .max(3)
-    .catch(({ value }) => `bad:${value}`)
+    .catch(({ value }) => `bad:${String(value)}`)
   const tasks = table(1, { id: z.int(), due, code, done: z.boolean() }, { key: 'id' })
   const set = command({ tasks }, { changes: z.any() }, (tx, { changes }) =>
     tx.tasks.set({ ...tx.tasks.get(1)!, ...changes }),
