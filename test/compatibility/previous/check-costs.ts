@@ -2,7 +2,7 @@
  * `pnpm check:previous --costs [--release COMMIT] [--seed N] [--settings N] [--jobs N] [--verbose] [PROGRAM...]`: runs the programs of
  * the table of costs on a release and on this checkout. The program `memory` compares what rows keep in memory.
  */
-import { cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { cpSync, globSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { freshClone } from '../../../release/pack.ts'
@@ -69,10 +69,14 @@ function installPrograms(root: string): string {
   const target = join(root, 'test/costs')
   rmSync(target, { recursive: true, force: true })
   cpSync(join(head, 'test/costs'), target, { recursive: true })
-  // Both sides run on today's event loop.
-  const testkit = join(root, 'test/node_modules/@quorate/testkit')
-  rmSync(testkit)
-  symlinkSync(join(head, 'testkit'), testkit)
+  // Both sides run on today's event loop, which orders the results of today's native libraries only.
+  const native = globSync('packages/*/node_modules/{level,lz4-napi,snappy}', {
+    cwd: root,
+  })
+  for (const link of ['test/node_modules/@quorate/testkit', ...native]) {
+    rmSync(join(root, link))
+    symlinkSync(realpathSync(join(head, link)), join(root, link))
+  }
   return target
 }
 
