@@ -56,6 +56,7 @@ export class SteadyNode<Place extends string> {
     let best: { readonly place: Place; readonly answer: Uint8Array; readonly lag: number } | undefined
     const failures: string[] = []
     let cause: unknown
+    let internal: unknown
     let timeout: unknown
     let older: unknown
     const preferred = this.#current && this.#preferredTo?.(this.#current)
@@ -76,6 +77,7 @@ export class SteadyNode<Place extends string> {
         assertAuthorized(error)
         assertFitted(error)
         if (['RPC_LOGIN_FAILED', 'RPC_NOT_AUTHENTICATED'].includes(errorCode(error) ?? '')) cause = error
+        if (errorCode(error) === 'RPC_INTERNAL') internal = error
         if (errorCode(error) === 'RPC_TIMEOUT') timeout = error
         if (isOlderRelease(error)) older = error
         failures.push(`${redact(place)}: ${(error as Error).message}`)
@@ -87,7 +89,7 @@ export class SteadyNode<Place extends string> {
       return best.answer
     }
     const what = cause === undefined ? 'no node responded' : 'authentication failed'
-    cause ??= timeout ?? older
+    cause ??= internal ?? timeout ?? older
     throw new StoreError(
       'STORE_UNREACHABLE',
       `${what} (${failures.join('; ')})`,
