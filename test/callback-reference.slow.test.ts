@@ -11,14 +11,14 @@ const listed = new Set(firstCells.match(/(?<=`)[\w.]+(?=`)/g))
 
 /** The library makes these, and programs only pass them on. */
 const madeByLibrary = new Set(
-  `AnyCommand CancelSignal Command CommandAt Entity Follower Log Memory MemorySnapshotDirectory MemoryStorage Migration OrderedMap
+  `AnyCommand CancelSignal Command CommandAt Entity Follower Log Memory MemorySnapshotDirectory MemoryStorage Migration
   Projection RpcContext Span Store StoreMonitor TransactionRead Upcast`.split(/\s+/),
 )
 /** The store passes these to a port. A program that calls the library's own `Clock` or `Ordering` takes its place. */
 const ofPorts = new Set(['serve.answer', 'setTimer.callback'])
 
 const entryFiles = [...entryPoints(root)]
-  .filter(([name]) => /^@quorate\/(raft|transport|log|store)(\/(core|memory|rows))?$/.test(name))
+  .filter(([name]) => /^@quorate\/(raft|transport|log|store)(\/(core|memory))?$/.test(name))
   .map(([, file]) => file)
 
 t.test('docs/reference/callbacks.md lists every function that a program passes', async (t) => {
