@@ -53,6 +53,7 @@ export class LeaderRelease {
   async replacesOlderLeader(): Promise<boolean> {
     const voters = this.#options.voters()
     const others = voters.filter((id) => id !== this.#options.nodeId)
+    // A voter that does not respond keeps its last known release. STORE_VOTER_AWAY reports it.
     await Promise.allSettled(others.map((id) => this.#isOlder(id)))
     return voters.filter((id) => this.#currentNodes.has(id)).length > voters.length / 2
   }
