@@ -22,6 +22,7 @@ import { RaftError } from '../errors.ts'
 import type { NamedVoter, Voter } from '../messages.ts'
 import { loadVoters } from '../driver/storage/load-voters.ts'
 import { startPoint } from '../driver/storage/start-point.ts'
+import { checkOrigin } from '../driver/snapshots/check-origin.ts'
 import { votersOf } from '../driver/snapshots/stored-snapshots.ts'
 
 /**
@@ -75,10 +76,11 @@ export interface Recovery {
  *
  * @returns when it is on disk
  * @throws RAFT_OPTIONS_INVALID, RAFT_RECOVERY_REFUSED (the log is empty, the node is already the only voter, or it crashed
- *   while installing a snapshot), RAFT_SNAPSHOT_MISSING: nothing is written; what `log.read` and `log.write` throw
+ *   while installing a snapshot), RAFT_SNAPSHOT_MISSING, RAFT_SNAPSHOT_FOREIGN: nothing is written; what `log.read` and `log.write` throw
  */
 export async function recoverAsSingleVoter(options: RecoveryOptions): Promise<Recovery> {
   const { log, snapshots, voter, reason, voters = [], clock } = checkOptions(options)
+  if (snapshots !== undefined) await checkOrigin(log, snapshots)
   const { snapshots: usable, isLogBehind } = startPoint(log, snapshots)
   const [newest] = usable
   if (isLogBehind) throw refused('it crashed while installing a snapshot: start it once, then stop it', voter)
