@@ -24,7 +24,7 @@ async function leaderChange(platform: Platform, cwd: string): Promise<void> {
   await using running = await startMembers(platform, 4, cwd)
   const [spare, ...voters] = running.members as [Member, ...Member[]]
   const peers = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() }
-  const common = { peers, history: 'permanent', waitForPeers: true, commandTimeoutMs: 30_000 }
+  const common = { peers, history: 'permanent', commandTimeoutMs: 30_000 }
   const open = (member: Member, id: number): Promise<unknown> =>
     member.call('open', { ...common, id, path: join(cwd, `node-${id}`) })
   await Promise.all(voters.map((voter, index) => open(voter, index + 1)))

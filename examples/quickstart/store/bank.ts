@@ -22,7 +22,6 @@ export async function runNode(node: BankNode): Promise<void> {
   const store = await openStore(bank, {
     ...node,
     clusterId: 'bank',
-    waitForPeers: true,
     history: 'permanent',
     shed: true,
     commandTimeoutMs: 30_000,

@@ -6,9 +6,10 @@ import { findLeader, freeAddresses, NodeProcess } from '../cluster.ts'
 t.test('on level, a voter joins, a follower forwards, and a result outlives its leader', async (t) => {
   const directory = t.testdir()
   const addresses = await freeAddresses([1, 2])
+  const listed = new Map([...addresses].slice(0, 1))
   const first = new NodeProcess({
     id: 1,
-    addresses: new Map([...addresses].slice(0, 1)),
+    addresses: listed,
     directory: join(directory, '1'),
     flags: ['--level'],
   })
@@ -27,6 +28,12 @@ t.test('on level, a voter joins, a follower forwards, and a result outlives its 
   const id = await client.openSession()
   const one = await client.increment('count', { id, sequence: 1 })
   t.has(one, { is: 'done', value: '1' })
+
+  // A node that lists only itself adds no voter.
+  listed.set(2, addresses.get(2)!)
+  await first.kill('SIGTERM')
+  await first.start()
+  t.has(await client.get('count'), { value: '1' })
 
   const { raft: quorum, http } = addresses.get(2)!
   const voter = { id: 2, directoryId: (await second.status(60_000)).directoryId, endpoints: { quorum, http } }
@@ -49,5 +56,5 @@ t.test('on level, a voter joins, a follower forwards, and a result outlives its 
   t.strictSame(await client.increment('count', { id, sequence: 1 }), one)
   t.has(await client.increment('count', { id, sequence: 9 }), { is: 'unknown' })
   t.has(await client.get('count'), { value: '2' })
-  t.equal(first.output, 'resuming the state on disk\n')
+  t.equal(first.output, 'resuming the state on disk\n'.repeat(2))
 })

@@ -3,7 +3,7 @@ import { openStore, StoreError } from '@quorate/store'
 import { metadata, peers } from './metadata.ts'
 
 const id = Number(process.argv[2])
-await using store = await openStore(metadata, { path: `data-${id}`, id, peers, waitForPeers: true })
+await using store = await openStore(metadata, { path: `data-${id}`, id, peers })
 for (;;) {
   try {
     // The first call names the cluster, and the controller refuses the later ones.

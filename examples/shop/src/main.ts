@@ -56,7 +56,6 @@ const store = await openStore(shop, {
     },
   ],
   start: mayBootstrap ? 'bootstrap' : 'join',
-  waitForPeers: true,
   autoJoin: true,
   history: 'permanent',
   shed: true,

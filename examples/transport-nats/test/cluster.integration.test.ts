@@ -46,10 +46,11 @@ t.test(
     await using first = await openNatsTransport({ servers: server.address, name: 'one', warn: ignore })
     await using second = await openNatsTransport({ servers: server.address, name: 'two', warn: ignore })
     const peers = { 1: 'one', 2: 'two' }
-    await using one = await openStore(
-      { blobs, put },
-      { path: join(directory, '1'), id: 1, peers: { 1: peers[1] }, transport: first, commandTimeoutMs },
-    )
+    const own = { path: join(directory, '1'), id: 1, transport: first, commandTimeoutMs }
+    await using alone = await openStore({ blobs, put }, { ...own, peers: { 1: peers[1] } })
+    await alone.barrier()
+    await alone.close()
+    await using one = await openStore({ blobs, put }, { ...own, peers })
     const rows = Array.from({ length: 200 }, (_, id) => ({
       id,
       data: randomBytes(75_000).toString('base64'),

@@ -15,6 +15,8 @@ import { rpcTransport } from '../src/rpc-transport.ts'
 
 const transport = tcp()
 const ids = [1, 2, 3]
+/** Node 3 observes. */
+const voters = [1, 2]
 
 /** A state machine that remembers the text of every proposal. */
 class Texts implements StateMachine {
@@ -62,7 +64,7 @@ async function start(t: Test, id: number, peers: ReadonlyMap<number, string>) {
     id,
     directoryId: `d${id}`,
     clusterId: 'c',
-    voters: ids,
+    voters,
     log,
     snapshots,
     transport: quorum,

@@ -12,10 +12,11 @@ import { tcp } from '@quorate/transport-tcp'
 import t from 'tap'
 import { rpcTransport } from '../src/index.ts'
 
-/** Like libuv, it runs two lookups at a time. Those of `n3.test` get no answer until `failAll`. */
+/** Like libuv, it runs two lookups at a time. Those of `n3.test` get no answer from `silence` until `failAll`. */
 function mockResolver() {
   const queue: (() => void)[] = []
   const silent: (() => void)[] = []
+  let silentName: string | undefined
   const run = () => {
     while (silent.length < 2 && queue.length > 0) queue.shift()!()
   }
@@ -23,10 +24,14 @@ function mockResolver() {
     const answer = () =>
       setImmediate(done, null, all ? [{ address: '127.0.0.1', family: 4 }] : '127.0.0.1', 4)
     if (isIP(name) !== 0) return answer()
-    queue.push(name === 'n3.test' ? () => silent.push(() => done(new Error('EAI_AGAIN'))) : answer)
+    queue.push(name === silentName ? () => silent.push(() => done(new Error('EAI_AGAIN'))) : answer)
     return run()
   }
-  return { lookup, failAll: () => silent.splice(0).forEach((fail) => fail()) }
+  return {
+    lookup,
+    silence: () => void (silentName = 'n3.test'),
+    failAll: () => silent.splice(0).forEach((fail) => fail()),
+  }
 }
 
 t.test('two voters commit after a restart, although the name of the third gets no answer', async (t) => {
@@ -34,13 +39,14 @@ t.test('two voters commit after a restart, although the name of the third gets n
   t.intercept(dns, 'lookup', { value: resolver.lookup })
   const ports = [await freePort(), await freePort(), await freePort()]
   const peers = new Map(ports.map((port, index) => [index + 1, `n${index + 1}.test:${port}`]))
-  const logs = [memoryLog(), memoryLog()]
+  const logs = [memoryLog(), memoryLog(), memoryLog()]
+  let isSilent = false
   let abandoned = 0
 
   async function open(id: number) {
     const transport = tcp()
     const connect: typeof transport.connect = (address, options) =>
-      address.startsWith('n3.')
+      isSilent && address.startsWith('n3.')
         ? tcp({ connectTimeoutMs: 20 })
             .connect(address, options)
             .finally(() => (abandoned += 1))
@@ -74,6 +80,12 @@ t.test('two voters commit after a restart, although the name of the third gets n
       const outcomes = await Promise.all(nodes.map(({ raft }) => raft.submit(Buffer.from('a'))))
       return outcomes.some(({ status }) => status === 'committed')
     })
+
+  const all = [await open(1), await open(2), await open(3)]
+  await commits(...all)
+  for (const node of all) await node.close()
+  resolver.silence()
+  isSilent = true
 
   const [first, second] = [await open(1), await open(2)]
   await commits(first, second)

@@ -131,8 +131,8 @@ export interface RaftNode extends AsyncDisposable {
    * made its directory known. To replace a disk, remove the voter with the old directory first.
    *
    * @throws RAFT_NOT_LEADER, RAFT_CHANGE_IN_PROGRESS, RAFT_DUPLICATE_VOTER, RAFT_TOO_MANY_VOTERS, RAFT_VOTER_BEHIND,
-   *   RAFT_CHANGE_TIMEOUT, RAFT_OPTIONS_INVALID: nothing was changed; RAFT_CHANGE_UNKNOWN, RAFT_CLOSED, RAFT_FAILED, or the
-   *   signal's reason: look at `status().voters` of the leader
+   *   RAFT_VOTER_UNLISTED, RAFT_CHANGE_TIMEOUT, RAFT_OPTIONS_INVALID: nothing was changed; RAFT_CHANGE_UNKNOWN, RAFT_CLOSED,
+   *   RAFT_FAILED, or the signal's reason: look at `status().voters` of the leader
    */
   addVoter(voter: NamedVoter, options?: ChangeVotersOptions): Promise<void>
   /**

@@ -12,6 +12,9 @@ export interface OrderedBreak {
   readonly step: readonly { readonly file: string; readonly from: string; readonly to: string }[]
 }
 
+const levelTest = 'examples/raft-kv/test/level.integration.test.ts'
+const natsTest = 'examples/transport-nats/test/cluster.integration.test.ts'
+
 /** Empty this list when you record a release. */
 export const orderedBreaks: readonly OrderedBreak[] = [
   {
@@ -20,6 +23,45 @@ export const orderedBreaks: readonly OrderedBreak[] = [
     test: 'release/test/install.integration.test.ts',
     step: [
       { file: 'docs/install.md', from: '--external:prom-client', to: '--external:@prometheus-io/client' },
+    ],
+  },
+  {
+    // The example responds to RAFT_VOTER_UNLISTED with this status, and the test prints nothing else.
+    code: '+409',
+    test: levelTest,
+    step: [
+      { file: levelTest, from: 'addresses: new Map([...addresses].slice(0, 1)),', to: 'addresses: listed,' },
+      {
+        file: levelTest,
+        from: 'const first = ',
+        to: 'const listed = new Map([...addresses].slice(0, 1))\n  const first = ',
+      },
+      {
+        file: levelTest,
+        from: 'const { raft: quorum, http } = ',
+        to: `listed.set(2, addresses.get(2)!)
+  await first.kill('SIGTERM')
+  await first.start()
+  await client.get('count')
+  const { raft: quorum, http } = `,
+      },
+      { file: levelTest, from: "on disk\\n')", to: "on disk\\n'.repeat(2))" },
+    ],
+  },
+  {
+    code: 'RAFT_VOTER_UNLISTED',
+    test: natsTest,
+    step: [
+      { file: natsTest, from: 'peers: { 1: peers[1] }, transport', to: 'peers, transport' },
+      {
+        file: natsTest,
+        from: 'await using one = await openStore(',
+        to: `const own = { path: join(directory, '1'), id: 1, peers: { 1: 'one' }, transport: first }
+    await using alone = await openStore({ blobs, put }, own)
+    await alone.barrier()
+    await alone.close()
+    await using one = await openStore(`,
+      },
     ],
   },
 ]

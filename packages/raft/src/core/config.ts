@@ -7,8 +7,6 @@ export interface CoreConfig {
   readonly clusterId: string
   /** Identifies this process: a random positive integer, drawn at each start. Without it a copied directory goes undetected. */
   readonly incarnation?: number | undefined
-  /** Never bootstrap a quorum before every bootstrap voter has answered. @default false */
-  readonly waitForAllVoters?: boolean | undefined
   /** Whether the driver can install snapshots. @default true */
   readonly hasSnapshots?: boolean | undefined
   /** Whether a node that starts behind the leader's latest snapshot loads it, instead of applying the log before it. @default false */

@@ -116,7 +116,6 @@ export type Effect =
 /** Codes of a node's warnings; docs/reference/errors/raft.md says what to do about each. */
 export type WarningCode =
   | 'BATCH_EXCEEDS_FRAME'
-  | 'BOOTSTRAP_WITHOUT_VOTER'
   | 'DUPLICATE_NODE_ID'
   | 'DUPLICATE_PROCESS'
   | 'FETCH_WITHOUT_PROGRESS'
@@ -127,6 +126,7 @@ export type WarningCode =
   | 'INVALID_VOTER_KEY'
   | 'QUORUM_EXISTS'
   | 'UNCONFIRMED_REQUEST'
+  | 'VOTER_DIRECTORY_UNKNOWN'
   | 'VOTER_ROLLED_BACK'
 
 /** Identifies a log write. Ids ascend. */

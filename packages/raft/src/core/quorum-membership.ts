@@ -47,5 +47,5 @@ export function meetQuorum(
 ): void {
   if (quorumId === undefined || replica.quorumId !== undefined || role.name === 'leader') return
   replica.joinQuorum(quorumId)
-  if (leaderId === undefined && replica.isVoter) warnOfQuorum(replica, to)
+  if (leaderId === undefined && replica.isVoter) warnOfQuorum(replica, to, quorumId)
 }

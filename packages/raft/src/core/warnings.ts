@@ -95,24 +95,18 @@ export function warnOfRefusal(replica: Replica, peer: NodeId, { error, quorumId 
 }
 
 /** A voter with an empty log found an existing quorum that has no leader. */
-export function warnOfQuorum(replica: Replica, peer: NodeId): void {
-  const what = `node ${peer} has a log of quorum ${replica.quorumId} and this voter has none, so it does not bootstrap a new quorum`
+export function warnOfQuorum(replica: Replica, peer: NodeId, quorumId: string): void {
+  const what = `node ${peer} has a log of quorum ${quorumId} and this voter has none, so it does not bootstrap a new quorum`
   const remedy = 'if its disk replaces a lost one, remove the old voter and add this one'
   warn(replica, 'QUORUM_EXISTS', peer, `${what}: ${remedy}`)
 }
 
-/** A voter without a quorum gets requests from an existing one, and cannot reach every voter. */
-export function warnOfQuorumRequest(replica: Replica, peer: NodeId, quorumId: string): void {
-  const what = `node ${peer} of quorum ${quorumId} sends this voter requests for another directory, so it does not bootstrap a new quorum`
-  const remedy = `check the address of node ${peer}, or stop that node if its data is obsolete`
-  warn(replica, 'QUORUM_EXISTS', peer, `${what}: ${remedy}`)
-}
-
-/** This node bootstraps a quorum, although voters that may have a log have not responded. */
-export function warnOfBootstrap(replica: Replica, unheard: readonly NodeId[]): void {
-  const what = `bootstrapping a new, empty quorum without a response from voter ${unheard.join(' or ')}`
-  const remedy = 'if this cluster has had data, stop the empty voters and recover from a voter that has it'
-  warn(replica, 'BOOTSTRAP_WITHOUT_VOTER', unheard[0]!, `${what}: ${remedy}`)
+/** An election needs all voters, because the log names one of them by id alone. */
+export function warnOfUnknownDirectory(replica: Replica, peer: NodeId): void {
+  const what = `this log lacks the directory of voter ${peer}, whose disk may have been replaced, so its vote counts only if all voters agree`
+  const remedy =
+    'start the other voters, or, if their disks are lost, recover from the voter with the longest log'
+  warn(replica, 'VOTER_DIRECTORY_UNKNOWN', peer, `${what}: ${remedy}`)
 }
 
 function warn({ outbox }: Replica, code: WarningCode, peer: NodeId, message: string): void {

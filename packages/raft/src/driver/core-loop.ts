@@ -1,5 +1,6 @@
 import { EarliestTimer, InvariantError, type Offset } from '@quorate/base'
 import { afterSending, errorMessage, errorText, isInstance, NewestValue, Turn } from '@quorate/base/internal'
+import { describeWait } from '../core/election/bootstrap.ts'
 import type { Core } from '../core/core.ts'
 import type { Effect, WriteId } from '../core/effects.ts'
 import type { BatchesSent, Event, NewPayload } from '../core/events.ts'
@@ -120,7 +121,9 @@ export class CoreLoop {
   /** The error for a leader-only call. `details.leaderId` is the probable leader. */
   notLeader(leaderId: NodeId | undefined): RaftError {
     const whom = leaderId === undefined ? 'no leader is known' : `the leader is node ${leaderId}`
-    const message = `node ${this.#options.options.id} is not the leader; ${whom}`
+    const { awaitedVoters } = this.core
+    const cause = awaitedVoters.length === 0 ? '' : `: ${describeWait(awaitedVoters)}`
+    const message = `node ${this.#options.options.id} is not the leader; ${whom}${cause}`
     return new RaftError('RAFT_NOT_LEADER', message, { leaderId })
   }
 

@@ -106,19 +106,15 @@ export class CoreHarness {
     ]
   }
 
-  /** Stands for election and wins it with the vote of node 2. @returns the effects of winning */
+  /** Stands for election and wins it with the vote of node 2, and of node 3 if it needs that. @returns the effects of winning */
   lead(): Effect[] {
-    const asked = this.at(this.core.deadlineMs)
-    const { epoch } = this.core
-    // No quorum begins before all of its voters were heard.
-    if (this.core.quorumId === undefined) this.answer(asked, 3, { type: 'vote', epoch, granted: false })
-    const stood = this.answer(asked, 2, { type: 'vote', epoch, granted: true })
-    const durable = this.written(stood)
-    const won = this.answer([...stood, ...durable], 2, {
-      type: 'vote',
-      epoch: this.core.epoch,
-      granted: true,
-    })
+    const { isRecorded, voters: all } = this.core.voterHistory
+    const needsAll = !isRecorded || all.some(({ id, directoryId }) => id === 2 && directoryId === undefined)
+    const voters = needsAll ? [2, 3] : [2]
+    const grant = (asked: readonly Effect[]): Effect[] =>
+      voters.flatMap((id) => this.answer(asked, id, { type: 'vote', epoch: this.core.epoch, granted: true }))
+    const stood = grant(this.at(this.core.deadlineMs))
+    const won = grant([...stood, ...this.written(stood)])
     return [...won, ...this.written(won)]
   }
 

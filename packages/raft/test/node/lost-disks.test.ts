@@ -69,6 +69,29 @@ function leaderOf(nodes: readonly Node[]): number | undefined {
   return nodes.find(({ raft }) => raft.status().role === 'leader')?.raft.id
 }
 
+/** As docs/embedding-raft.md has it: node 1 becomes the only voter, and the others are added. */
+async function recover(
+  t: Test,
+  { clock, open }: Pick<Awaited<ReturnType<typeof committedWords>>, 'clock' | 'open'>,
+  first: Node,
+  empty: readonly Node[],
+) {
+  await first.raft.close()
+  const voter = { id: 1, directoryId: 'disk-1' }
+  await recoverAsSingleVoter({ log: first.log, voter, reason: 'two disks are lost', acceptDataLoss: true })
+  const survivor = open(1)
+  await clock.advance(1_000)
+  for (const id of [2, 3]) {
+    const added = survivor.raft.addVoter({ id, directoryId: `disk-${id}-new` })
+    await clock.advance(5_000)
+    await added
+  }
+  await survivor.raft.close()
+  await clock.advance(2_000)
+  t.ok(leaderOf(empty))
+  for (const { words } of empty) t.same(words, ['one', 'two', 'three'])
+}
+
 t.test(
   'two of three disks are lost while a complete node runs: no leader is elected without it',
   async (t) => {
@@ -83,30 +106,42 @@ t.test(
     t.ok(first.words.length >= 2, 'it shows what it knew to be committed')
     t.ok(first.warnings.has('INVALID_VOTER_KEY'))
     for (const node of empty) t.ok(node.warnings.has('QUORUM_EXISTS'))
-
-    // As docs/embedding-raft.md has it: the node becomes the only voter, and the others are added.
-    await first.raft.close()
-    const voter = { id: 1, directoryId: 'disk-1' }
-    await recoverAsSingleVoter({ log: first.log, voter, reason: 'two disks are lost', acceptDataLoss: true })
-    const survivor = open(1)
-    await clock.advance(1_000)
-    for (const id of [2, 3]) {
-      const added = survivor.raft.addVoter({ id, directoryId: `disk-${id}-new` })
-      await clock.advance(5_000)
-      await added
-    }
-    await survivor.raft.close()
-    await clock.advance(2_000)
-    t.ok(leaderOf(empty))
-    for (const { words } of empty) t.same(words, ['one', 'two', 'three'])
+    await recover(t, { clock, open }, first, empty)
   },
 )
 
-t.test('they are lost while it is down: it returns, follows no leader, and keeps its data', async (t) => {
-  const { clock, open, openAnew } = await committedWords(t)
-  const empty = [openAnew(2), openAnew(3)]
+t.test(
+  'they are lost while it is down: the empty voters wait for it, and a recovery keeps its data',
+  async (t) => {
+    const { clock, open, openAnew } = await committedWords(t)
+    const empty = [openAnew(2), openAnew(3)]
+    await clock.advance(120_000)
+    t.equal(leaderOf(empty), undefined)
+    for (const { raft } of empty) {
+      t.same(raft.status().awaitedVoters, [1])
+      await t.rejects(raft.read(), {
+        code: 'RAFT_NOT_LEADER',
+        message: /waits for voter 1; start every listed/,
+      })
+    }
+
+    const first = open(1)
+    await clock.advance(5_000)
+
+    for (const { raft, warnings } of empty) {
+      t.equal(raft.status().awaitedVoters, undefined)
+      t.ok(warnings.has('QUORUM_EXISTS'))
+    }
+    await recover(t, { clock, open }, first, empty)
+  },
+)
+
+t.test('a voter of another quorum follows no leader, and keeps its data', async (t) => {
+  const { clock, open } = await committedWords(t)
+  const anew = (id: number) => open(id, { directoryId: `disk-${id}-new`, log: memoryLog() })
+  const [third, ...others] = [anew(1), anew(2), anew(3)] as const
   await clock.advance(5_000)
-  t.ok(leaderOf(empty), 'nobody can tell them of the quorum that there was')
+  await clock.settle(third.raft.close())
   const first = open(1)
   const { endOffset } = first.log
 
@@ -114,7 +149,7 @@ t.test('they are lost while it is down: it returns, follows no leader, and keeps
 
   const { quorumId } = first.raft.status()
   t.match(first.raft.status(), { endOffset, leaderId: undefined })
-  for (const { raft, warnings } of [first, ...empty]) {
+  for (const { raft, warnings } of [first, ...others]) {
     t.equal(raft.status().quorumId === quorumId, raft.id === 1)
     t.ok(warnings.has('INCONSISTENT_QUORUM_ID') || raft.status().role === 'follower')
   }

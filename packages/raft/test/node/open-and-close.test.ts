@@ -58,19 +58,3 @@ t.test(
     t.equal(await warningsOf({ id: anonymousObserver, joins: true }), '')
   },
 )
-
-t.test(
-  'with waitForAllVoters, a majority does not bootstrap a quorum without the other voters',
-  async (t) => {
-    const clock = manualClock()
-    const quorum = memoryQuorum({ clock })
-    const open = (id: number) => openRaft({ ...quorum.node(id), stateMachine, waitForAllVoters: true })
-    const nodes = [open(1), open(2)]
-    await clock.advance(5_000)
-    t.equal(nodes[0]!.leadership.leaderId, undefined)
-    nodes.push(open(3))
-    await clock.advance(1_000)
-    t.not(nodes[0]!.leadership.leaderId, undefined)
-    await clock.settle(Promise.all(nodes.map((node) => node.close())))
-  },
-)

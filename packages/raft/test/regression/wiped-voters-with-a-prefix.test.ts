@@ -2,6 +2,7 @@ import { silentLogger } from '@quorate/base'
 import t, { type Test } from 'tap'
 import { DeliveryError, openRaft, type RaftLog, type RaftNode, type RaftTransport } from '../../src/index.ts'
 import { manualClock, memoryLog, memoryQuorum, seededRandom } from '../../src/testing/index.ts'
+import { voteWithoutDirectory, withoutDirectories } from '../node/without-directories.ts'
 
 /** A quorum whose first leader wrote 60 KB before the record that names the directories of the others. */
 async function earlyWrites(t: Test, ids: readonly number[]) {
@@ -22,11 +23,12 @@ async function earlyWrites(t: Test, ids: readonly number[]) {
       log,
       stateMachine,
       logger: silentLogger,
-      transport: { ...transport, request },
+      transport: withoutDirectories({ ...transport, request }),
     })
     t.teardown(() => clock.settle(raft.close()))
     return raft
   }
+  const leave = ids.includes(3) ? undefined : voteWithoutDirectory(quorum.network.transport(3))
   const nodes = ids.map((id) => open(id, `old-${id}`, memoryLog()))
   const writeFirst = async (node: RaftNode): Promise<RaftNode> => {
     for await (const { role } of node.roles()) if (role === 'leader') break
@@ -34,6 +36,7 @@ async function earlyWrites(t: Test, ids: readonly number[]) {
     return node
   }
   const leader = await clock.settle(Promise.race(nodes.map(writeFirst)))
+  leave?.()
   await clock.advance(100)
   return { clock, network: quorum.network, open, leader, followers: nodes.filter((node) => node !== leader) }
 }

@@ -101,7 +101,9 @@ export const configSchema = z.strictObject({
   http: http.optional(),
   controllers: z.array(controller).max(99).default([]),
   controllerAddresses: z.array(address).min(1).max(99).optional(),
-  waitForPeers: z.boolean().optional(),
+  waitForPeers: z
+    .literal(true, 'must be true or absent: the first election always waits for every voter')
+    .optional(),
   tls: tls.optional(),
   saslMechanisms: z.array(saslMechanism).max(2).default([]),
   loginLifetimeMs: z.int().min(1_000).max(1e12).optional(),

@@ -89,6 +89,8 @@ export class EmbeddedNode {
       path: directory.metadataPath,
       roles: [isController ? 'controller' : 'broker'],
       controllers: { [controllerId]: addressOf(controllerId) },
+      // Formatting has decided who bootstraps. With this, the controller accepts AddRaftVoter although it lists only itself.
+      start: 'join',
       listen: addressOf(id),
       transport: network.transport(id),
       sessionTimeoutMs,

@@ -77,11 +77,7 @@ export interface NodeOptions {
    * has lost its disk, must `join`; it becomes a voter once it has caught up. @default 'bootstrap'
    */
   readonly start?: 'bootstrap' | 'join'
-  /**
-   * Makes the first election of a new cluster wait until all `controllers` have responded. Without it, a majority with empty directories
-   * bootstraps after ten election timeouts, even if an absent controller has the metadata. It waits for no voter outside `controllers`, so
-   * update that option after adding voters. @default false
-   */
+  /** Changes nothing, because the first election always waits for all `controllers`. `false` is refused. */
   readonly waitForPeers?: boolean | undefined
   /** Failure domain of a broker. @default none */
   readonly rack?: string | undefined

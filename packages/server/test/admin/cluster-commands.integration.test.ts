@@ -110,7 +110,10 @@ t.test('a voter is added when it has caught up, leads, and another one is remove
       transport: network.transport(`node ${id}`),
       ...more,
     })
-  const one = await open(1)
+  await using alone = await open(1)
+  await alone.barrier()
+  await alone.close()
+  const one = await open(1, { peers: { ...peers, 2: 'two' } })
   await using client = connectStore(controller, { peers: ['one'], transport: network.transport('client') })
   const reports: string[] = []
   const waiting = {

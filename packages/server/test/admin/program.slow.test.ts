@@ -26,7 +26,11 @@ items:
   })
   const [one, two] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`] as const
   const peers = { 1: one }
-  await using cluster = await openCluster({ path: `${path}/one`, id: 1, peers })
+  const first = { path: `${path}/one`, id: 1, peers }
+  await using alone = await openStore(controller, first)
+  await alone.barrier()
+  await alone.close()
+  await using cluster = await openCluster({ ...first, peers: { ...peers, 2: two } })
   const assignments = [{ partitionIndex: 0, brokerIds: [1] }]
   await cluster.execute.createTopics({ topics: [{ name: 'orders', assignments }] })
   await using _ = await openStore(controller, {

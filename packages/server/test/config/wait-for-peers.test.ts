@@ -7,21 +7,32 @@ import { parseServerProperties } from '../../src/config/properties/server-proper
 import { type Node, openNode } from '../../src/node/open-node.ts'
 import { singleNode } from '../cli/single-node.ts'
 
-t.test('both kinds of config file set waitForPeers', async (t) => {
-  const properties = [
+const propertiesWith = (value: boolean): string =>
+  [
     'process.roles=controller',
     'node.id=1',
     'log.dirs=data',
     'controller.listener.names=CONTROLLER',
     'listeners=CONTROLLER://localhost:9093',
     'controller.quorum.voters=1@localhost:9093',
-    'quorate.wait.for.peers=true',
+    `quorate.wait.for.peers=${value}`,
   ].join('\n')
-  t.equal(parseServerProperties(properties, 'server.properties').config.waitForPeers, true)
+
+t.test('both kinds of config file accept waitForPeers if it is true', async (t) => {
+  t.equal(parseServerProperties(propertiesWith(true), 'server.properties').config.waitForPeers, true)
   t.equal(parseConfig(singleNode(9093, 'waitForPeers: true'), 'node.yaml').waitForPeers, true)
 })
 
-t.test('with waitForPeers, two empty controllers elect no leader before the third starts', async (t) => {
+t.test('both refuse false, and name their key', async (t) => {
+  t.throws(() => parseServerProperties(propertiesWith(false), 'server.properties'), {
+    message: /quorate\.wait\.for\.peers.*must be true or absent: the first election always waits/,
+  })
+  t.throws(() => parseConfig(singleNode(9093, 'waitForPeers: false'), 'node.yaml'), {
+    message: /waitForPeers.*must be true or absent: the first election always waits/,
+  })
+})
+
+t.test('two empty controllers elect no leader before the third starts', async (t) => {
   const path = t.testdir()
   const network = memoryNetwork()
   const open = (id: number): Promise<Node> =>
@@ -33,7 +44,6 @@ t.test('with waitForPeers, two empty controllers elect no leader before the thir
       controllers: { 1: 'n1', 2: 'n2', 3: 'n3' },
       transport: network.transport(`n${id}`),
       logger: silentLogger,
-      waitForPeers: true,
     })
   await using first = await open(1)
   await using second = await open(2)

@@ -89,13 +89,14 @@ t.test('a node that is a whole cluster leads what it led when it starts again', 
 t.test('a node that starts again has the metadata it had', async (t) => {
   t.testdir()
   const network = memoryNetwork()
-  const start = () => Promise.all([1, 2].map((id) => open(t, { network, id, roles: ['controller'] })))
-  const before = await start()
+  const start = (...ids: number[]) =>
+    Promise.all(ids.map((id) => open(t, { network, id, roles: ['controller'] })))
+  const before = await start(1, 2, 3)
   const broker = await open(t, { network, id: 4, roles: ['broker'] })
   await broker.ready()
   await Promise.all([broker, ...before].map((node) => node.close()))
 
-  for (const node of await start()) {
+  for (const node of await start(1, 2)) {
     await node.store.barrier()
     t.ok(node.store.image.brokers.get(4), `node ${node.id} knows the broker`)
   }

@@ -44,7 +44,7 @@ function quorum(t: Test) {
   return { clock, start }
 }
 
-t.test('a controller is ready once a majority is there, and looks for it until then', async (t) => {
+t.test('a new controller is ready once all are there, and looks for a quorum until then', async (t) => {
   const { clock, start } = quorum(t)
   const first = await start(1)
   await clock.advance(60_000)
@@ -52,8 +52,17 @@ t.test('a controller is ready once a majority is there, and looks for it until t
   t.ok(first.warnings.includes('looking for a quorum'))
 
   const second = await start(2)
-  while (!first.isReady || !second.isReady) await clock.advance(100)
+  await clock.advance(60_000)
+  t.notOk(first.isReady || second.isReady)
+
+  const all = [first, second, await start(3)]
+  while (!all.every(({ isReady }) => isReady)) await clock.advance(100)
   t.equal(first.node.store.image.clusterId, 'test')
+
+  await clock.settle(Promise.all(all.map(({ node }) => node.close())))
+  const majority = [await start(1), await start(2)]
+  while (!majority.every(({ isReady }) => isReady)) await clock.advance(100)
+  t.equal(majority[0]!.node.store.image.clusterId, 'test', 'from then on, a majority is enough')
 })
 
 t.test('what is missing is the first thing that is', async (t) => {

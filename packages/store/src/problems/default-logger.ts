@@ -3,10 +3,11 @@ import { processWarnings } from '@quorate/base/internal'
 
 /** The warnings of Raft that mean that data is at risk. */
 const raftCodes: ReadonlySet<string> = new Set([
-  'BOOTSTRAP_WITHOUT_VOTER',
   'DUPLICATE_PROCESS',
   'HISTORY_UNREADABLE',
+  'RAFT_VOTER_UNLISTED',
   'UNVERIFIED_TRUNCATION',
+  'VOTER_DIRECTORY_UNKNOWN',
   'VOTER_ROLLED_BACK',
 ])
 

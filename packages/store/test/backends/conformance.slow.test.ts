@@ -6,10 +6,11 @@ import {
   openMemoryLog,
   openMemorySnapshots,
 } from '@quorate/log/memory'
+import { eventually } from '@quorate/testkit'
 import t from 'tap'
 import { orderingConformance, type OrderingUnderTest } from '../../src/conformance/index.ts'
 import { localOrdering } from '../../src/backends/local/local-ordering.ts'
-import type { Ordering } from '../../src/protocol/ordering.ts'
+import type { Follower, Ordering } from '../../src/protocol/ordering.ts'
 import { MemoryQuorum } from '../support/memory-quorum.ts'
 import { sharedOrdering } from '../../src/backends/shared/shared-ordering.ts'
 import { SharedTable } from '../support/shared-table.ts'
@@ -60,18 +61,28 @@ t.test('one log on disk', (t) => {
   t.end()
 })
 
+const idle: Follower = {
+  apply: () => undefined,
+  leadership: () => undefined,
+  snapshot: async function* () {},
+  snapshotMade: () => undefined,
+  load: async () => undefined,
+}
+
 t.test('a quorum', (t) => {
   const create = async (): Promise<OrderingUnderTest> => {
     const quorum = new MemoryQuorum()
+    // The first election needs all three.
+    const voters = await Promise.all([quorum.open(1), quorum.open(2), quorum.open(3)])
+    await Promise.all(voters.map((voter) => voter.follow(idle)))
+    for (const voter of voters) await eventually('a leader', () => voter.confirm().then(() => true))
+    for (const voter of voters) await voter.close()
     // Makes a majority with whichever node a scenario opens, and leaves it to that one to lead.
     const third = await quorum.open(3)
     await third.follow({
-      apply: () => undefined,
+      ...idle,
       leadership: ({ isOwn }) =>
         isOwn && setImmediate(() => void third.raft.transferLeadership().catch(() => third.raft.resign())),
-      snapshot: async function* () {},
-      snapshotMade: () => undefined,
-      load: async () => undefined,
     })
     let last: 1 | 2 = 2
     return {

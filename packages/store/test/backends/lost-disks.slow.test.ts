@@ -5,7 +5,7 @@ import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { command, openStore, recoverStore, type Store, table } from '../../src/index.ts'
+import { command, type MemberOptions, openStore, recoverStore, type Store, table } from '../../src/index.ts'
 
 const users = table(1, { id: z.int(), name: z.string() }, { key: 'id' })
 const add = command({ users }, users.fields, (tx, user) => tx.users.set(user))
@@ -16,15 +16,15 @@ type Id = keyof typeof peers
 /** Three nodes with a user, two of which then lose their disks. */
 async function loseTwoDisks(
   path: string,
-): Promise<(id: Id, start?: 'join') => Promise<Store<typeof definition>>> {
+): Promise<(id: Id, options?: Partial<MemberOptions>) => Promise<Store<typeof definition>>> {
   const network = memoryNetwork()
-  const open = (id: Id, start?: 'join'): Promise<Store<typeof definition>> =>
+  const open = (id: Id, options: Partial<MemberOptions> = {}): Promise<Store<typeof definition>> =>
     openStore(definition, {
       path: `${path}/${id}`,
       id,
       peers,
       transport: network.transport(peers[id]),
-      ...(start === undefined ? {} : { start }),
+      ...options,
     })
   const nodes = await Promise.all([open(1), open(2), open(3)])
   await nodes[0].execute.add({ id: 1, name: 'ann' })
@@ -38,10 +38,9 @@ t.test('two empty disks of three begin nothing while the third node lives, which
   const path = t.testdir()
   const open = await loseTwoDisks(path)
   const empty = await Promise.all([open(2), open(3)])
-  // They have each other's votes before node 1 responds. This is half the wait for an absent voter.
+  // They have each other's pre-votes before node 1 responds.
   await delay(5_000)
   const nodes = [await open(1), ...empty]
-  // Twice the wait for an absent voter.
   await delay(20_000)
   for (const node of nodes) {
     await t.rejects(node.execute.add({ id: 2, name: 'eve' }), { code: /STORE_(NO_LEADER|OUTCOME_UNKNOWN)/ })
@@ -52,7 +51,7 @@ t.test('two empty disks of three begin nothing while the third node lives, which
   for (const id of [2, 3]) await rm(`${path}/${id}`, { recursive: true })
   const saved = await open(1)
   for (const id of [2, 3] as const) {
-    const node = await open(id, 'join')
+    const node = await open(id, { start: 'join' })
     await node.members.join()
     t.same([...node.image.users], [{ id: 1, name: 'ann' }])
     nodes[id - 1] = node
@@ -63,11 +62,12 @@ t.test('two empty disks of three begin nothing while the third node lives, which
 })
 
 t.test(
-  'a node that was away while two empty disks bootstrapped does not follow them, and keeps its data',
+  'a node that two empty disks left out of their list does not follow them, and keeps its data',
   async (t) => {
     const path = t.testdir()
     const open = await loseTwoDisks(path)
-    const [two, three] = await Promise.all([open(2), open(3)])
+    const fewer = { peers: { 2: peers[2], 3: peers[3] } }
+    const [two, three] = await Promise.all([open(2, fewer), open(3, fewer)])
     await until(() => two.members.view().leaderId !== undefined)
     await two.execute.add({ id: 2, name: 'eve' })
     const one = await open(1)

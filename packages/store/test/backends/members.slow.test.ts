@@ -119,7 +119,10 @@ t.test('a node that was removed from the voters stays removed when it is opened 
       transport: network.transport(peers[id]),
       ...options,
     })
-  const one = await open(1)
+  await using alone = await open(1)
+  await alone.barrier()
+  await alone.close()
+  const one = await open(1, { peers })
   const isVoter = async () => (await one.members.list()).find(({ id }) => id === 2)?.isVoter
   const [logger, votes] = untilVoting()
   const joining = { peers, start: 'join', autoJoin: true } as const

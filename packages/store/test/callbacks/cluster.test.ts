@@ -174,13 +174,19 @@ t.test(
       }
     }
     const { open } = cluster(t)
-    await open(1, version(payment, []))
+    await (await open(1, version(payment, []))).barrier()
+    const both = { peers: { ...peers, 2: 'two' } }
+    await open(1, version(payment, []), both)
     const older = await open(2, version(payment, []))
     await older.members.join()
     let convert = (row: Any): Any => ({ ...row, cents: Number(row.cents) })
     const down = record((row) => convert(row))
     const up = (row: Any) => ({ ...row, cents: `${row.cents}` })
-    const newer = await open(1, version({ ...payment, cents: z.string() }, [migration(payment, up, down)]))
+    const newer = await open(
+      1,
+      version({ ...payment, cents: z.string() }, [migration(payment, up, down)]),
+      both,
+    )
     await eventually('the newer node leads', async () => {
       await newer.members.transferLeadership(1)
       await newer.execute.put({ user: 'first' })

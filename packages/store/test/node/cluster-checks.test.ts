@@ -117,15 +117,14 @@ t.test('nodes that are listed in peers and never became voters say so', async (t
   t.match(nodes.warnings, { length: 1, 0: { code: 'STORE_NOT_A_VOTER', message: /node 2 .*autoJoin/ } })
 })
 
-t.test('with waitForPeers, empty nodes wait for a peer that has data instead of bootstrapping', async (t) => {
+t.test('empty nodes wait for a peer that has data instead of bootstrapping', async (t) => {
   await using nodes = cluster(t)
   await nodes.writeAlone()
-  const options = { waitForPeers: true, autoJoin: true }
+  const options = { autoJoin: true }
   const [two] = await Promise.all([
     nodes.open(2, application(), options),
     nodes.open(3, application(), options),
   ])
-  // Twice the wait for an absent voter.
   await delay(20_000)
   t.equal(two.members.view().leaderId, undefined)
   t.same(codesOf(nodes.warnings), new Set(whileOneIsAway))
@@ -140,18 +139,16 @@ t.test('with waitForPeers, empty nodes wait for a peer that has data instead of 
 t.test('both sides of a split cluster report it', async (t) => {
   await using nodes = cluster(t)
   await nodes.writeAlone()
-  const [two] = await Promise.all([nodes.open(2), nodes.open(3)])
-  await until(() => two.members.view().leaderId !== undefined)
-  await two.execute.add({ id: 'new' })
-  await nodes.open(1)
+  const fewer = { peers: { 2: peers[2], 3: peers[3] } }
+  const others = await Promise.all(([2, 3] as const).map((id) => nodes.open(id, application(), fewer)))
+  await others[0]!.execute.add({ id: 'new' })
+  for (const node of others) await node.close()
+  await Promise.all(ids.map((id) => nodes.open(id)))
 
   const hasReported = (id: Id): boolean =>
     nodes.warnings.some(({ message }) => message.includes(`split: node ${id}`))
   await until(() => ids.every(hasReported))
-  t.same(
-    codesOf(nodes.warnings),
-    new Set([...whileOneIsAway, 'BOOTSTRAP_WITHOUT_VOTER', 'STORE_CLUSTER_SPLIT']),
-  )
+  t.same(codesOf(nodes.warnings), new Set(['STORE_CLUSTER_SPLIT']))
 })
 
 t.test('an observer that has outlived a restore reports the other quorum', async (t) => {

@@ -9,9 +9,9 @@ import { threeNodes } from '../support/three-nodes.ts'
 
 async function closeAtOnce(t: Test, delayMs: number) {
   delayHistory(t, delayMs)
-  const { open, node, logged } = await threeNodes(t)
+  const { open, node, logged, peers } = await threeNodes(t)
   const bucket = new MemoryBucket()
-  const options = { history: 'permanent', archive: { bucket } }
+  const options = { history: 'permanent', archive: { bucket }, peers: { 1: peers[1], 2: peers[2] } }
   await Promise.all([open(1, people, options), open(2, people, options)])
   const leaderId = () => node(1).members.view().leaderId
   await until(() => leaderId() !== undefined)

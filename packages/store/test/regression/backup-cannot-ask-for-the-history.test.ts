@@ -10,8 +10,8 @@ t.test(
   'a backup by a node without `history` warns if its quorum fails before the history is on',
   async (t) => {
     delayHistory(t, 5_000)
-    const { open, logged } = await threeNodes(t)
-    const options = { commandTimeoutMs: 20_000 }
+    const { open, logged, peers } = await threeNodes(t)
+    const options = { commandTimeoutMs: 20_000, peers: { 1: peers[1], 2: peers[2] } }
     const [store, other] = await Promise.all([
       open(1, people, options),
       open(2, people, { ...options, history: 'permanent' }),

@@ -13,12 +13,13 @@ const textsOf = async (store: Any) =>
   (await Array.fromAsync<Any>(store.events({}))).map(({ data }) => data.text)
 const elected = (store: Any) => until(() => store.members.view().leaderId !== undefined)
 
-/** Two of three voters. Their leader acknowledges an event well before it switches the history on. */
+/** Two voters. Their leader acknowledges an event well before it switches the history on. */
 async function newQuorum(t: Test, first: object, second: object = first, delayMs = 2_000) {
   delayHistory(t, delayMs)
   const nodes = await threeNodes(t)
+  const peers = { 1: nodes.peers[1], 2: nodes.peers[2] }
   const open = (id: number, options: object) =>
-    nodes.open(id, people, { commandTimeoutMs: 8_000, ...options })
+    nodes.open(id, people, { peers, commandTimeoutMs: 8_000, ...options })
   const [store] = await Promise.all([open(1, first), open(2, second)])
   await elected(store)
   await store.execute.note({ user: 'ann', text: 'first' })

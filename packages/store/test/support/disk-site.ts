@@ -2,7 +2,7 @@ import { silentLogger } from '@quorate/base'
 import { closers } from '@quorate/base/internal'
 import { memoryNetwork } from '@quorate/transport-memory'
 import type { Test } from 'tap'
-import { connectStore, openStore } from '../../src/index.ts'
+import { connectStore, openStore, type Store } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { counted } from './client-site.ts'
 
@@ -30,4 +30,20 @@ export function diskSite(t: Test, latencyMs: number) {
   const connect = (...peers: string[]) =>
     opened.add(connectStore(counted, { peers, transport: network.transport('client'), logger: silentLogger }))
   return { root, network, optionsOf, open, observe, connect }
+}
+
+/** The ids of a node's notes, in a linearizable read. */
+export async function notesOf(store: Store<typeof counted>): Promise<number[]> {
+  await store.barrier()
+  return Array.from(store.image.notes, ({ id }) => id)
+}
+
+/** The ids of the voters, as the leader has them. */
+export async function votersOf(store: Store<typeof counted>): Promise<number[]> {
+  return (await store.members.list()).flatMap(({ id, isVoter }) => (isVoter ? [id] : []))
+}
+
+/** Closes nodes in the given order. */
+export async function closeAll(stores: readonly Store<typeof counted>[]): Promise<void> {
+  for (const store of stores) await store.close()
 }

@@ -1,15 +1,15 @@
 import { assertInvariant } from '@quorate/base/internal'
-import type { NodeId, VoteRequest } from '../../messages.ts'
+import type { NodeId, VoteRequest, VoteResponse, Voter } from '../../messages.ts'
 import { isVotePromised } from '../follower/vote-promise.ts'
 import { envelopeOfLeader } from '../quorum-membership.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Candidate, Prospective, Transition } from '../state/roles.ts'
 import { majority } from '../voters/quorum.ts'
-import { warnOfBootstrap } from '../warnings.ts'
-import { waitsToBootstrap } from './bootstrap.ts'
+import { warnOfUnknownDirectory } from '../warnings.ts'
+import { bootstraps, firstVoters } from './bootstrap.ts'
 
 /**
- * Prospective: requests pre-votes in its current epoch.
+ * Prospective: requests pre-votes in its current epoch. In this role and the next, some logs need all voters: see {@link elects}.
  *
  * | event                                  | becomes                                           |
  * |----------------------------------------|---------------------------------------------------|
@@ -18,9 +18,9 @@ import { waitsToBootstrap } from './bootstrap.ts'
  * | another leader, or a higher epoch      | follower, unattached                              |
  */
 export function enterProspective(replica: Replica, lostLeaderId: NodeId | undefined): Prospective {
-  sendVoteRequests(replica, true)
-  const unheard = new Set(replica.otherVoters().map(({ id }) => id))
-  return { name: 'prospective', lostLeaderId, unheard, ...newElection(replica) }
+  replica.firstDirectories.clear()
+  sendVoteRequests(replica, true, replica.otherVoters())
+  return { name: 'prospective', lostLeaderId, ...newElection(replica) }
 }
 
 /**
@@ -36,7 +36,9 @@ export function enterCandidate(replica: Replica): Candidate {
   const { id, directoryId } = replica.config
   assertInvariant(!isVotePromised(replica), 'a node that promised not to vote does not vote for itself')
   replica.enterEpoch(replica.epoch + 1, { id, directoryId })
-  sendVoteRequests(replica, false)
+  const voters = bootstraps(replica) ? firstVoters(replica) : replica.voters
+  const others = voters.filter((voter) => voter.id !== id)
+  sendVoteRequests(replica, false, others)
   return { name: 'candidate', ...newElection(replica) }
 }
 
@@ -46,7 +48,7 @@ function newElection(replica: Replica): { granted: Set<NodeId>; rejected: Set<No
   return { granted: new Set(), rejected: new Set(), deadlineMs }
 }
 
-export function sendVoteRequests(replica: Replica, preVote: boolean, to = replica.otherVoters()): void {
+export function sendVoteRequests(replica: Replica, preVote: boolean, to: readonly Voter[]): void {
   const request = {
     type: 'vote',
     ...envelopeOfLeader(replica),
@@ -65,30 +67,26 @@ export function sendVoteRequests(replica: Replica, preVote: boolean, to = replic
   }
 }
 
-/** The result of a vote request; `silent` means that it failed without a response. */
-export type VoteAnswer = 'granted' | 'rejected' | 'silent'
-
-/** Counts one voter's response or failure. Responses to an earlier election are ignored. */
+/** Counts one voter's response, or without one the failure of its request. Responses to an earlier election are ignored. */
 export function countVote(
   replica: Replica,
   role: Prospective | Candidate,
   voter: NodeId,
   request: VoteRequest,
-  answer: VoteAnswer,
+  response?: VoteResponse,
 ): void {
   const isThisElection = request.epoch === replica.epoch && request.preVote === (role.name === 'prospective')
   if (!isThisElection) return
-  if (role.name === 'prospective' && answer !== 'silent') role.unheard.delete(voter)
-  if (answer !== 'silent') replica.silentVoters.delete(voter)
-  else if (replica.quorumId === undefined) replica.silentVoters.add(voter)
-  if (answer === 'granted') {
+  if (response?.granted === true) {
+    if (request.preVote && bootstraps(replica) && response.directoryId !== undefined)
+      replica.firstDirectories.set(voter, response.directoryId)
     role.granted.add(voter)
     role.rejected.delete(voter)
   } else if (!role.granted.has(voter)) {
     role.rejected.add(voter)
   }
   // The vote is split, or another log is longer. An unresponsive voter must not delay the retry.
-  if (answer === 'rejected' && role.name === 'candidate') {
+  if (response?.granted === false && role.name === 'candidate') {
     const pauseMs = replica.config.electionJitterMs + replica.electionBackoff()
     role.deadlineMs = Math.min(role.deadlineMs, replica.now + pauseMs)
   }
@@ -96,26 +94,42 @@ export function countVote(
 
 /** Evaluates the election; called after every event that can decide it. */
 export function tickElection(replica: Replica, role: Prospective | Candidate): Transition | undefined {
-  const { voters } = replica
   if (!replica.mayStand) return { to: 'unattached', epoch: replica.epoch }
   const ownVoteCounts = role.name === 'prospective' || replica.isHardStateDurable
   if (ownVoteCounts && replica.isVoter) role.granted.add(replica.config.id)
-  const needed = majority(voters)
-  if (role.granted.size >= needed) {
-    if (role.name === 'candidate') return { to: 'leader', grantedBy: [...role.granted] }
-    if (!waitsToBootstrap(replica, role)) {
-      const isEmpty = replica.quorumId === undefined && replica.log.endOffset === 0
-      if (isEmpty && role.unheard.size > 0) warnOfBootstrap(replica, [...role.unheard])
-      return { to: 'candidate' }
-    }
-  }
-  const lost = role.rejected.size > voters.length - needed || replica.now >= role.deadlineMs
-  if (!lost) return undefined
+  if (elects(replica, (id) => role.granted.has(id)))
+    return role.name === 'candidate' ? { to: 'leader', grantedBy: [...role.granted] } : { to: 'candidate' }
+  const mayWin = elects(replica, (id) => !role.rejected.has(id))
+  if (mayWin && replica.now < role.deadlineMs) return undefined
   replica.lostElections += 1
-  const isCutOff = role.name === 'prospective' && role.unheard.size > voters.length - needed
-  if (isCutOff) replica.bootstrapMs = Infinity
+  if (!mayWin && !bootstraps(replica)) explainLoss(replica, role.rejected)
   if (role.name === 'prospective' && role.lostLeaderId !== undefined) {
     return { to: 'follower', epoch: replica.epoch, leaderId: role.lostLeaderId, inDoubt: true }
   }
   return { to: 'unattached', epoch: replica.epoch, delayMs: replica.electionBackoff() }
+}
+
+/**
+ * Whether these votes elect this node. A voter that the log names by id alone may respond from a replaced disk, and have forgotten a
+ * commit. Its vote counts only if all voters agree, because any disk that has the commit then refuses.
+ */
+function elects(replica: Replica, votes: (id: NodeId) => boolean): boolean {
+  const { voters } = replica
+  const votersFor = voters.filter(({ id }) => votes(id))
+  if (votersFor.length === voters.length) return true
+  const known = votersFor.filter((voter) => isKnown(replica, voter))
+  return !bootstraps(replica) && known.length >= majority(voters)
+}
+
+/** A node's own stored abstention tells it whether its disk may be a replaced one. */
+function isKnown({ self }: Replica, voter: Voter): boolean {
+  return voter === self || voter.directoryId !== undefined
+}
+
+/** Warns if an election was lost although a majority may have voted for this node. */
+function explainLoss(replica: Replica, rejected: ReadonlySet<NodeId>): void {
+  const remaining = replica.voters.filter(({ id }) => !rejected.has(id))
+  const unknown = remaining.find((voter) => !isKnown(replica, voter))
+  if (unknown !== undefined && remaining.length >= majority(replica.voters))
+    warnOfUnknownDirectory(replica, unknown.id)
 }

@@ -1,7 +1,6 @@
 import type { NodeId, VoteRequest } from '../../messages.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Role, Transition } from '../state/roles.ts'
-import { suspectsQuorum } from './bootstrap.ts'
 import { sendVoteRequests } from './candidacy.ts'
 import { awaitedTarget } from './head-start.ts'
 
@@ -61,7 +60,6 @@ function hasPriority(replica: Replica, role: Role, request: VoteRequest): boolea
 
 /** Whether the candidate would overtake a voter for which this node waits. */
 function mustWait(replica: Replica, role: Role, request: VoteRequest): boolean {
-  if (request.quorumId === undefined && suspectsQuorum(replica)) return true
   const target = awaitedTarget(replica, role)
   return target !== undefined && target !== request.candidateId
 }

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../messages.ts'
 import { controlBatch, type ControlRecord, ControlRecordType } from '../control-records.ts'
+import { firstVoters } from '../election/bootstrap.ts'
 import type { NewPayload } from '../events.ts'
 import { refuse } from '../refusals.ts'
 import type { Replica } from '../state/replica.ts'
@@ -13,13 +14,7 @@ import { answerReads, failReads } from './reads.ts'
 import { tickTransfer } from './transfer.ts'
 import { keepEvidence } from './voter-identity.ts'
 import { drawQuorumId } from '../voters/quorum-id.ts'
-import {
-  failVoterChange,
-  firstVoters,
-  isRemoved,
-  tickVoterChange,
-  voterChangeDeadline,
-} from './voter-change.ts'
+import { failVoterChange, isRemoved, tickVoterChange, voterChangeDeadline } from './voter-change.ts'
 
 /**
  * Leader: appends, answers fetches, and commits what a majority of voters holds durably.

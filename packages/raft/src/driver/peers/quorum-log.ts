@@ -1,5 +1,6 @@
 import { type Epoch } from '@quorate/base'
 import { errorMessage, propertyOf } from '@quorate/base/internal'
+import { describeWait } from '../../core/election/bootstrap.ts'
 import type { NodeId, RaftResponse } from '../../messages.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { Leadership } from '../../ports.ts'
@@ -72,8 +73,9 @@ export class QuorumLog {
     this.#outcomes.set(id, outcome)
     if (nowMs < this.#nextSearchLineMs) return
     this.#nextSearchLineMs = nowMs + repeatMs
-    const { epoch } = this.#loop.core
-    logger.warn({ epoch, others: Object.fromEntries(this.#outcomes) }, 'looking for a quorum')
+    const { epoch, awaitedVoters } = this.#loop.core
+    const cause = awaitedVoters.length > 0 && { cause: describeWait(awaitedVoters) }
+    logger.warn({ epoch, others: Object.fromEntries(this.#outcomes), ...cause }, 'looking for a quorum')
   }
 }
 

@@ -93,12 +93,11 @@ t.test('a node with the id of the leader logs why it finds no quorum', async (t)
 })
 
 t.test('a leader that does without one voter looks for no quorum', async (t) => {
-  const { raft, clock, saying, serve } = await openNode(t, async (to, request, options) =>
-    to === 2 && request.type === 'vote'
+  const { raft, clock, saying, serve } = await openNode(t, async (_to, request, options) =>
+    request.type === 'vote'
       ? { type: 'vote', epoch: request.epoch, granted: true }
       : unreachable(3, request, options),
   )
-  // One that begins a quorum gives the third voter time to say that there is one.
   for (let ms = 0; ms < 30_000 && raft.status().role !== 'leader'; ms += 500) await clock.advance(500)
   t.equal(raft.status().role, 'leader')
   const lines = saying('looking for a quorum').length

@@ -15,7 +15,7 @@ const payload = new Uint8Array(100)
 /** Without a fetch for 1.5 times the fetch timeout, a leader gives up. */
 const checkQuorumMs = 3_000
 
-/** Node 1, which leads voters 1, 2 and 3 at time 0. Node 2 votes for it; nobody fetches. */
+/** Node 1, which leads voters 1, 2 and 3 at time 0. The others vote for it, and never fetch. */
 async function leader(t: Test, tuning: RaftTuning = {}) {
   const clock = manualClock()
   const log = await openMemoryLog()
@@ -32,7 +32,7 @@ async function leader(t: Test, tuning: RaftTuning = {}) {
         }
       }
       if (request.type !== 'vote') return new Promise<RaftResponse>(() => undefined)
-      return { type: 'vote', epoch: request.epoch, granted: to === 2 }
+      return { type: 'vote', epoch: request.epoch, granted: true }
     },
     serve: (serving) => {
       handler = serving

@@ -28,7 +28,9 @@ export async function openSingleNode(
     const { scrubber, lost, ...disk } = await openDisk(given, parts)
     // Such a node never bootstraps a quorum, and has no peer to fetch from.
     if (disk.joins && disk.log.endOffset === 0) throw ofQuorum()
-    const raft = { ...disk, voters: [nodeId], transport: noTransport, clock, random, logger }
+    // With its directory in the list, Raft leaves the refusal of a log with other voters to `replay`.
+    const voters = [{ id: nodeId, directoryId: disk.directoryId }]
+    const raft = { ...disk, voters, transport: noTransport, clock, random, logger }
     return new RaftOrdering({
       raft,
       open: (stateMachine, retainFrom, _, boundaries) =>

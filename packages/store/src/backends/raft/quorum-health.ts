@@ -1,7 +1,7 @@
 import type { NodeId, RaftStatus } from '@quorate/raft'
+import { describeWait } from '@quorate/raft/internal'
 import { bounds, type Trouble } from '../../problems/problem.ts'
 import { votes } from '../../protocol/quorum-view.ts'
-import { bootstrapWait } from '../members/bootstrap-wait.ts'
 import { notAVoter } from '../members/check-peers.ts'
 
 /** What a node knows about its part in a quorum, beside Raft's status. */
@@ -72,7 +72,18 @@ export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generat
 
 /** The causes that a node knows. */
 export function whyNoLeader(status: RaftStatus, refusal: string | undefined): string | undefined {
-  return [refusal, bootstrapWait(status)].filter((cause) => cause !== undefined).join('; ') || undefined
+  const { awaitedVoters } = status
+  const causes = [refusal, awaitedVoters && describeWait(awaitedVoters), emptiedVoter(status)]
+  return causes.filter((cause) => cause !== undefined).join('; ') || undefined
+}
+
+/** Such voters run and respond, so the usual advice would leave an operator without a next step. */
+function emptiedVoter({ id, quorumId, endOffset, voters }: RaftStatus): string | undefined {
+  if (quorumId === undefined || endOffset > 0 || !voters.some((voter) => voter.id === id)) return undefined
+  return (
+    `node ${id} has an empty log of an existing quorum, and has no vote if its disk is new; if a majority of the disks is missing, ` +
+    'bring them back, or recover from a remaining one with `recoverStore` or `quorate store recover`'
+  )
 }
 
 /** A voter that sends but cannot receive is elected again and again. Such a term must not end the problem. */

@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '@quorate/base'
+import { type Clock, errorCode, sleep } from '@quorate/base'
 import type { RaftNode } from '@quorate/raft'
 import { StoreError } from '../../errors.ts'
 
@@ -29,8 +29,10 @@ export async function replay(raft: RaftNode, options: ReplayOptions): Promise<vo
     ? replayMember(raft, options, stop.signal)
     : Promise.race([options.leads, assertAlone(raft, options.clock, stop.signal).then(() => failed)])
   try {
-    // `failed` settles first, with the cause rather than RAFT_FAILED.
     await Promise.race([failed, replayed])
+  } catch (error) {
+    // `failed` has the cause.
+    throw errorCode(error) === 'RAFT_FAILED' ? await raft.failed : error
   } finally {
     stop.abort()
   }

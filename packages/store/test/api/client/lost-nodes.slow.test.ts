@@ -74,7 +74,10 @@ t.test('a client follows the voters as they are replaced, unless it uses a clien
       history: 'permanent',
       ...more,
     } as Any)
-  await using first = await open(1, { peers: { 1: 'n1' }, clientListeners: [{ listen: 'front' }] })
+  await using alone = await open(1, { peers: { 1: 'n1' } })
+  await alone.barrier()
+  await alone.close()
+  await using first = await open(1, { peers: { 1: 'n1', 2: 'n2' }, clientListeners: [{ listen: 'front' }] })
   const transport = network.transport('client')
   await using client = connectStore(sizable, { peers: ['n1'], transport })
   await using behind = connectStore(sizable, { peers: ['front'], transport })
@@ -112,7 +115,10 @@ t.test('a client does not use another store at the address of a removed voter', 
       history: 'permanent',
       ...more,
     } as Any)
-  await using first = await open('first', 1, { 1: 'n1' })
+  await using alone = await open('first', 1, { 1: 'n1' })
+  await alone.barrier()
+  await alone.close()
+  await using first = await open('first', 1, { 1: 'n1', 2: 'n2' })
   await using second = await open('second', 2, { 1: 'n1', 2: 'n2' }, { start: 'join' })
   await second.members.join()
   const transport = network.transport('client')

@@ -143,6 +143,7 @@ t.test('a client follows its peer to the target of a move, while the source stil
   try {
     await using client = connect(['n1'])
     await client.execute.say({ from: 0, bytes: 1 })
+    for (const node of nodes) await node.barrier()
     for (const node of [client, ...nodes]) t.same(await idsOf(node.events()), [0])
     await nodes[0]!.close()
     await eventually('the others have a leader', () => nodes[1]!.barrier().then(() => true))
