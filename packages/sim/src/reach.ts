@@ -63,7 +63,12 @@ const commonReachNames = [
 const linkReachNames = ['messagesQueued', 'slowLinks', 'largeFrames', 'batchParts'] as const
 
 /** What happens only where most disks are lost in the end. */
-const lossReachNames = ['majoritiesLost', 'secondQuorums', 'wipedWithPrefix'] as const
+const lossReachNames = [
+  'majoritiesLost',
+  'secondQuorums',
+  'wipedWithPrefix',
+  'wipedBesideStaleVoter',
+] as const
 
 /** What happens only where registers are written. */
 const registerReachNames = [

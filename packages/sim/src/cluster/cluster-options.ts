@@ -13,6 +13,8 @@ export interface ClusterOptions {
   readonly application: ApplicationFactory
   /** Whether the nodes are given the directories of the bootstrap voters, or only their ids. */
   readonly namesDirectories: boolean
+  /** Whether vote responses lose their directory, so that the first record names voters by id alone, as in release 0.13. @default false */
+  readonly omitsDirectories?: boolean
   readonly tuning: RaftTuning & { readonly fetchTimeoutMs: number }
   /** The chance that a process starts with `pipelinesFetches`. @default 0 */
   readonly pipeliningRate?: number

@@ -31,8 +31,9 @@ export class Cluster implements ClusterContext {
     const { tuning, minClockRate, print, snapshotPaddingBytes, maxFrameBytes = Infinity } = options
     const { fetchTimeoutMs, diskStallTimeoutMs = fetchTimeoutMs } = tuning
     const voterIds = Array.from({ length: options.voters }, (_, index) => index + 1)
+    // Raft adds no voter to a node that lists nothing but its own id.
     const firstVoters = voterIds.map((id) =>
-      options.namesDirectories ? { id, directoryId: directoryOf(id, 1) } : { id },
+      options.namesDirectories || options.voters === 1 ? { id, directoryId: directoryOf(id, 1) } : { id },
     )
     this.firstVoters = firstVoters
     const times = { time, fetchTimeoutMs, diskStallTimeoutMs, minClockRate }

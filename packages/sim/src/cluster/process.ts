@@ -142,7 +142,7 @@ export class SimulatedProcess implements Host {
     const {
       network,
       monitor,
-      options: { maxFrameBytes },
+      options: { maxFrameBytes, omitsDirectories },
     } = this.#cluster
     const channel = network.channel<RaftRequest, RaftResponse>(this.node.id, this.clock, 'raft', monitor)
     return {
@@ -150,7 +150,12 @@ export class SimulatedProcess implements Host {
       carriesBatchParts: true,
       carriesReadVoter: true,
       carriesFetchStreams: true,
-      request: (to, request, options) => channel.request(to, request, options),
+      request: (to, request, options) => {
+        const response = channel.request(to, request, options)
+        return omitsDirectories === true && request.type === 'vote'
+          ? response.then(withoutDirectory)
+          : response
+      },
       serve: (handler) => {
         this.#isServing = true
         return channel.serve(handler)
@@ -238,4 +243,10 @@ export class SimulatedProcess implements Host {
 
 function offsetOf(resumePoint: string): Offset {
   return (JSON.parse(resumePoint) as { position: { offset: Offset } }).position.offset
+}
+
+function withoutDirectory(response: RaftResponse): RaftResponse {
+  if (response.type !== 'vote') return response
+  const { directoryId: _, ...rest } = response
+  return rest
 }

@@ -4,11 +4,12 @@ import type { FaultContext } from './fault-context.ts'
 import { isReplaceable, logOf } from './membership.ts'
 
 /**
- * Bootstraps a quorum while the largest tolerable minority of bootstrap voters is isolated. As soon as a committed record names
+ * Isolates the largest tolerable minority of bootstrap voters at the first election. As soon as a committed record names
  * a follower's disk, that disk is lost, and {@link joinHalfway} connects its node to the isolated voters.
  */
 export async function beginWithoutSome(context: FaultContext): Promise<void> {
   const { cluster, random, electionTimeoutMs } = context
+  await cluster.run(20 * electionTimeoutMs, () => cluster.leader !== undefined)
   keepAway(context)
   await cluster.run(20 * electionTimeoutMs, () => replaceableVoters(cluster).length > 0)
   joinHalfway(context)
@@ -16,8 +17,9 @@ export async function beginWithoutSome(context: FaultContext): Promise<void> {
 }
 
 function keepAway({ cluster, random }: FaultContext): void {
-  const voters = random.shuffled(cluster.voters)
-  const away = voters.slice(0, Math.floor((voters.length - 1) / 2))
+  const { voters, leader } = cluster
+  const followers = random.shuffled(voters.filter((node) => node !== leader))
+  const away = followers.slice(0, Math.floor((voters.length - 1) / 2))
   for (const { id } of away) cluster.traceFault(id, 'kept away')
   part(
     cluster,

@@ -11,9 +11,9 @@ const networks = ['healthy', 'late', 'interrupted'] as const
 
 /**
  * All bootstrap voters but one lose their disks together, and restart with their original configuration as a majority of empty
- * logs. The survivor keeps running, starts with them, or returns after they have stopped waiting for it.
+ * logs. The survivor keeps running, starts with them, or returns much later.
  *
- * This ends a run: the old quorum's guarantees cannot be kept, and two quorums may coexist.
+ * This ends a run: records that only the lost disks had are gone.
  */
 export async function loseMajority(
   { cluster, random, electionTimeoutMs }: FaultContext,
@@ -21,11 +21,11 @@ export async function loseMajority(
 ): Promise<void> {
   const { monitor, time, firstVoters } = cluster
   const voters = cluster.nodes.filter(({ id }) => firstVoters.some((voter) => voter.id === id))
-  const withLog = voters.filter((node) => node.isUp)
+  const withLog = voters.filter((node) => node.isUp && node.disk.durable.endOffset > 0)
   if (voters.length === 1 || withLog.length === 0) return
   const survivor = random.pick(withLog)
   const absence = forcedAbsence ?? random.pick(absences)
-  const network = absence === 'long' ? 'healthy' : random.pick(networks)
+  const network = random.pick(networks)
   cluster.traceFault(
     survivor.id,
     `the only bootstrap voter that keeps its disk, absence: ${absence}, network: ${network}`,
@@ -34,7 +34,7 @@ export async function loseMajority(
   // The bounds below leave no time for slow transfers.
   for (const { id } of cluster.nodes) cluster.network.links?.throttle(id, 1e6)
   monitor.reach.majoritiesLost += 1
-  const { endOffset, chain } = survivor.disk.durable
+  const checkSurvivor = watchSurvivor(cluster, survivor)
 
   const empty = voters.filter((node) => node !== survivor)
   for (const node of empty) {
@@ -54,27 +54,54 @@ export async function loseMajority(
   }
 
   const leads = (node: SimulatedNode): boolean => node.isLeader
-  const hasSecondQuorum = await cluster.run(40 * electionTimeoutMs, () => empty.some(leads))
-  if (hasSecondQuorum) monitor.reach.secondQuorums += 1
-  // The survivor may hit a misdirected read while it restarts. It then stops, which counts as being absent.
   check(
-    !hasSecondQuorum || absence === 'long' || !survivor.isUp,
+    !(await cluster.run(40 * electionTimeoutMs, () => empty.some(leads))),
     'no second quorum is bootstrapped while a log exists',
     () => `node ${empty.find(leads)?.id} leads, and node ${survivor.id} has a log`,
   )
   await cluster.run(40 * electionTimeoutMs)
-  check(
-    survivor.disk.durable.chainAt(endOffset) === chain,
-    'a log outlives the quorum that lost its disks',
-    () => `node ${survivor.id} had a log that ended at ${endOffset}`,
-  )
-  for (const node of voters) {
-    const leader = voters.find(({ id }) => id === node.status?.leaderId)
+  checkSurvivor()
+}
+
+/**
+ * All bootstrap voters lose their disks, which equals a first start. A node that was added later must keep its log, and not follow their
+ * new quorum. This ends a run too.
+ */
+export async function loseAllListed({ cluster, electionTimeoutMs }: FaultContext): Promise<void> {
+  const listed = cluster.nodes.filter(({ id }) => cluster.firstVoters.some((voter) => voter.id === id))
+  const survivor = cluster.nodes.find((node) => !listed.includes(node) && node.status?.quorumId !== undefined)
+  if (survivor === undefined) return
+  cluster.monitor.endChecks()
+  // It would otherwise keep a quorum of added voters running.
+  for (const node of cluster.nodes) if (node !== survivor) node.kill()
+  const checkSurvivor = watchSurvivor(cluster, survivor)
+  for (const node of listed) {
+    node.replaceDisk({ joins: false })
+    node.staysDown = false
+  }
+  for (const node of listed) await node.start()
+  await cluster.run(40 * electionTimeoutMs)
+  if (listed.some((node) => node.isLeader)) cluster.reach.secondQuorums += 1
+  checkSurvivor()
+}
+
+/** @returns a check that `survivor` still has its present log, and that no node follows another quorum */
+function watchSurvivor({ nodes }: Cluster, survivor: SimulatedNode): () => void {
+  const { endOffset, chain } = survivor.disk.durable
+  return () => {
     check(
-      isSameQuorum(node.status?.quorumId, leader?.status?.quorumId),
-      'a node follows no leader of another quorum',
-      () => `node ${node.id} follows node ${leader?.id}`,
+      survivor.disk.durable.chainAt(endOffset) === chain,
+      'a log outlives the quorum that lost its disks',
+      () => `node ${survivor.id} had a log that ended at ${endOffset}`,
     )
+    for (const node of nodes) {
+      const leader = nodes.find(({ id }) => id === node.status?.leaderId)
+      check(
+        isSameQuorum(node.status?.quorumId, leader?.status?.quorumId),
+        'a node follows no leader of another quorum',
+        () => `node ${node.id} follows node ${leader?.id}`,
+      )
+    }
   }
 }
 

@@ -55,9 +55,18 @@ export function canElect(nodes: Iterable<SimulatedNode>): boolean {
   const all = [...nodes]
   return all.some((candidate) => {
     const log = logOf(candidate)
-    const granting = all.filter((node) => !isAhead(logOf(node), log))
-    return isWholeVoter(log.voters, candidate) && hasMajority(log.voters, granting)
+    const granting = all.filter((node) => isWholeVoter(log.voters, node) && !isAhead(logOf(node), log))
+    if (!granting.includes(candidate)) return false
+    if (granting.length === log.voters.length) return true
+    // The first election needs every voter, and so does one that depends on a voter whose directory is unknown.
+    const named = granting.filter((node) => node === candidate || isNamed(log.voters, node))
+    return log.votersEnd > 0 && hasMajority(log.voters, named)
   })
+}
+
+/** Whether `voters` lacks the id of `node`, or has a directory for it. */
+function isNamed(voters: readonly Voter[], node: SimulatedNode): boolean {
+  return voters.every(({ id, directoryId }) => id !== node.id || directoryId !== undefined)
 }
 
 function isAhead(log: ExpectedLog, other: ExpectedLog): boolean {
@@ -125,10 +134,7 @@ export function changeCutOff(context: FaultContext): void {
 
 /** Whether the disk of `node` may be lost permanently: every voter set keeps a majority without it. */
 export function isReplaceable(cluster: Cluster, node: SimulatedNode): boolean {
-  const isNamed = votersInPlay(cluster).every((voters) =>
-    voters.every(({ id, directoryId }) => id !== node.id || directoryId !== undefined),
-  )
-  return isNamed && isExpendable(cluster, node)
+  return votersInPlay(cluster).every((voters) => isNamed(voters, node)) && isExpendable(cluster, node)
 }
 
 /** A disk is lost permanently, and the node returns with an empty one. */
@@ -140,18 +146,14 @@ export function replaceDisk({ cluster, random, electionTimeoutMs }: FaultContext
 }
 
 /**
- * A disk is lost permanently, and its node restarts with its bootstrap configuration. That is safe once every log names the old
- * disk; a log that names only the id would accept the new disk as that voter. The empty first voters must also stay a minority of
- * the first voters, however the quorum has grown since, because a majority would bootstrap a second quorum.
+ * A disk is lost permanently, and its node restarts with its bootstrap configuration. Another first voter must keep a log, because
+ * all of them on empty disks are a first start.
  */
 export function formatVoter({ cluster, random, electionTimeoutMs }: FaultContext): void {
-  const node = random.pick(cluster.voters)
-  const isNamed = cluster.nodes.every((other) =>
-    logOf(other).voters.every(({ id, directoryId }) => id !== node.id || directoryId !== undefined),
-  )
+  const node = random.pick(cluster.nodes.filter(({ id }) => cluster.voterIds.includes(id)))
   const first = cluster.nodes.filter(({ id }) => cluster.firstVoters.some((voter) => voter.id === id))
-  const empty = first.filter((other) => other === node || other.disk.durable.endOffset === 0)
-  if (!isNamed || empty.length * 2 > first.length || !isReplaceable(cluster, node)) return
+  const keepsLog = first.some((other) => other !== node && other.disk.durable.endOffset > 0)
+  if (!keepsLog || !isReplaceable(cluster, node)) return
   cluster.reach.votersFormatted += 1
   node.replaceDisk({ joins: false })
   cluster.time.setTimer(random() * 3 * electionTimeoutMs, () => void node.start())

@@ -1,60 +1,38 @@
 import { check } from '../checks/violation.ts'
-import { Cluster } from '../cluster/cluster.ts'
 import type { SimulatedNode } from '../cluster/node.ts'
-import { registers } from '../registers/registers.ts'
 import type { FaultContext } from './fault-context.ts'
-import { messageFaults } from './message-faults.ts'
+import { electInNewCluster } from './new-cluster.ts'
 
 /**
- * The first leader writes before it has recorded its followers' directories. They lose their disks, fetch once, crash, and restart
- * where they reach only each other.
- *
- * This takes a new cluster, because a run's first snapshot replaces the records that name voters by id alone.
+ * A voter starts late, so the log names it by id alone at first. It commits writes that a stale minority lacks, loses its disk, fetches
+ * as much as that minority has, crashes, and restarts where it reaches only them.
  */
-export async function wipeWithPrefix({ cluster: { options, reach }, random }: FaultContext): Promise<void> {
-  const cluster = new Cluster({
-    seed: options.seed,
-    ...(options.print && { print: options.print }),
-    voters: random.pick([3, 5]),
-    observers: 0,
-    application: registers,
-    namesDirectories: false,
-    tuning: { fetchTimeoutMs: 2_000, fetchMaxBytes: random.pick([1, 400, 1_048_576]) },
-    network: messageFaults({ minDelayMs: 0.2, maxDelayMs: 5 }),
-    disk: { minSyncMs: 0.1, maxSyncMs: 5 },
-    minClockRate: 1,
-    clocks: 'between',
-    snapshotPaddingBytes: 0,
-    largeWriteBytes: 60_000,
-  })
-  for (const node of cluster.nodes) await node.start()
-  await cluster.run(20_000, () => cluster.leader !== undefined)
-  const leader = cluster.leader!
-  // Every fiftieth write is large.
+export async function wipeWithPrefix(context: FaultContext): Promise<void> {
+  const { cluster, leader } = await electInNewCluster(context, { omitsDirectories: true })
+  const followers = context.random.shuffled(cluster.nodes.filter((node) => node !== leader))
+  const [late, stale] = [followers[0]!, followers.slice(followers.length / 2)]
+  late.kill()
+  await cluster.run(500)
+  for (const node of stale) node.kill()
+  const staleEnd = leader.disk.durable.endOffset
+  // Every fiftieth write is large, and ends a fetch.
   for (let count = 0; count < 50; count += 1) leader.write(1)
+  await late.start()
   await cluster.run(1_000)
   cluster.monitor.endChecks()
 
-  const wiped = cluster.nodes.filter((node) => node !== leader)
-  for (const node of wiped) node.replaceDisk({ joins: false })
-  for (const node of wiped) await node.start()
-  const haveFetched = await cluster.run(2_000, () => {
-    for (const node of wiped.filter(hasFetched)) node.kill()
-    return wiped.every(hasFetched)
-  })
-  if (!haveFetched) return
-  leader.kill()
-  for (const node of wiped) await node.start()
-  if (wiped.every(isNamedByIdAlone)) reach.wipedWithPrefix += 1
+  late.replaceDisk({ joins: false })
+  await late.start()
+  if (!(await cluster.run(1_000, () => late.disk.durable.endOffset >= staleEnd))) return
+  for (const node of cluster.nodes) node.kill()
+  for (const node of [late, ...stale]) await node.start()
+  if (isNamedByIdAlone(late)) context.cluster.reach.wipedWithPrefix += 1
   check(
-    !(await cluster.run(3_000, () => cluster.leader !== undefined)),
+    !(await cluster.run(5_000, () => cluster.leader !== undefined)),
     'no second quorum is bootstrapped while a log exists',
-    () => `node ${cluster.leader?.id} has lost its disk, and leads with a prefix of the log`,
+    () =>
+      `node ${cluster.leader?.id} leads with a prefix of the log, after node ${late.id} has lost its disk`,
   )
-}
-
-function hasFetched({ disk }: SimulatedNode): boolean {
-  return disk.durable.endOffset > 0
 }
 
 function isNamedByIdAlone({ id, disk }: SimulatedNode): boolean {

@@ -9,7 +9,9 @@ import { crashAfterSending } from '../faults/crash-after-sending.ts'
 import type { FaultContext } from '../faults/fault-context.ts'
 import { flap } from '../faults/flapping.ts'
 import { beginWithoutSome } from '../faults/joining-halfway.ts'
-import { loseMajority } from '../faults/lost-majority.ts'
+import { loseAllListed, loseMajority } from '../faults/lost-majority.ts'
+import { messageFaults } from '../faults/message-faults.ts'
+import { wipeBesideStaleVoter } from '../faults/wiped-beside-stale-voter.ts'
 import { wipeWithPrefix } from '../faults/wiped-with-prefix.ts'
 import type { Reach } from '../reach.ts'
 import { registers } from '../registers/registers.ts'
@@ -65,14 +67,18 @@ export async function runScenario(
   for (const node of cluster.nodes) await node.start()
   if (cluster.application.play !== undefined) await cluster.application.play(cluster, context.random)
   else {
+    // The first election needs every voter, so faults from the start leave many runs without a quorum until they are healed.
+    if (configuration.profile !== 'joining' && context.random.chance(0.8)) await electFirstLeader(context)
     if (configuration.profile === 'flapping') await flap(context, configuration)
     else await injectFaults(context, configuration)
     await recover(context, !hasLiar && !configuration.losesMajority)
   }
   if (hasLiar) await copyDirectory(context)
   if (configuration.losesMajority) await loseMajority(context)
+  if (configuration.losesMajority && context.random.chance(0.5)) await loseAllListed(context)
   await cluster.application.afterRun?.()
   if (configuration.losesMajority && context.random.chance(0.25)) await wipeWithPrefix(context)
+  if (configuration.losesMajority && context.random.chance(0.5)) await wipeBesideStaleVoter(context)
   const transferEvents = application === registers && !hasLiar ? await checkTransfers(context) : 0
   cluster.reach.elections = cluster.safety.elections
   const report = reportOf(seed, configuration.profile, cluster)
@@ -91,6 +97,16 @@ export function reportOf(seed: number, profile: Profile, cluster: Cluster): Scen
     traceHash: cluster.monitor.events.hash,
     reach: cluster.reach,
   }
+}
+
+async function electFirstLeader({ cluster, electionTimeoutMs }: FaultContext): Promise<void> {
+  const { network, monitor } = cluster
+  const [{ faults }, { listener }] = [network, monitor]
+  network.faults = messageFaults({ minDelayMs: faults.minDelayMs, maxDelayMs: faults.maxDelayMs })
+  monitor.listener = undefined
+  await cluster.run(20 * electionTimeoutMs, () => cluster.leader !== undefined)
+  network.faults = faults
+  monitor.listener = listener
 }
 
 async function injectFaults(context: FaultContext, configuration: SwarmConfiguration): Promise<void> {

@@ -138,8 +138,9 @@ function chooseCluster(
   return {
     seed: seed + 1,
     voters: isSwarm ? 1 + random.upTo(7) : random.pick([3, 3, 5]),
+    namesDirectories: !isJoining && random.chance(0.3),
     // A disk can be mistaken for another only if voters are named by id alone.
-    namesDirectories: !isJoining && random.chance(0.5),
+    omitsDirectories: random.chance(0.3),
     observers:
       profile === 'membership'
         ? 1 + random.upTo(3)

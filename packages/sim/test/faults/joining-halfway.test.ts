@@ -8,9 +8,9 @@ import { noFaults } from '../no-faults.ts'
 
 const electionTimeoutMs = 1_000
 
-async function started(): Promise<FaultContext> {
+async function started(omitsDirectories = false): Promise<FaultContext> {
   const tuning = { ...noFaults.tuning, electionTimeoutMs, fetchMaxBytes: 1 }
-  const cluster = new Cluster({ ...noFaults, namesDirectories: false, tuning })
+  const cluster = new Cluster({ ...noFaults, namesDirectories: false, omitsDirectories, tuning })
   for (const node of cluster.nodes) await node.start()
   // With equal durations, `beginWithoutSome` returns before the partition that it has caused is healed.
   const random = Object.assign(seededRandom(1), { between: (_from: number, to: number): number => to })
@@ -18,7 +18,7 @@ async function started(): Promise<FaultContext> {
 }
 
 t.test(
-  'a disk that joins halfway knows voters by id alone, and is left with a first voter that knows none',
+  'a disk that joins halfway knows only the directory that it replaces, and is left with a first voter that has no log',
   async (t) => {
     const context = await started()
     await beginWithoutSome(context)
@@ -33,7 +33,7 @@ t.test(
     )
     t.strictSame(
       voters.find(({ id }) => id === joined.id),
-      { id: joined.id },
+      { id: joined.id, directoryId: `disk-${joined.id}-1` },
     )
     const away = cluster.nodes.find(
       (node) => voters.some(({ id }) => id === node.id) && logOf(node).endOffset === 0,
@@ -43,7 +43,7 @@ t.test(
 )
 
 t.test('no disk is lost that the committed voters do not name', async (t) => {
-  const context = await started()
+  const context = await started(true)
   const { cluster } = context
   t.ok(await cluster.run(10_000, () => cluster.leader !== undefined))
   joinHalfway(context)

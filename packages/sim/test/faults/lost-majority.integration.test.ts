@@ -14,6 +14,6 @@ t.test('two of three disks are lost: the third log stays intact, whether or not 
 
     await loseMajority({ cluster, random: seededRandom(1), electionTimeoutMs: 1_000 }, absence)
 
-    t.equal(cluster.reach.secondQuorums, Number(absence === 'long'), `other quorums, with absence ${absence}`)
+    t.same([cluster.reach.majoritiesLost, cluster.leader], [1, undefined], `with absence ${absence}`)
   }
 })

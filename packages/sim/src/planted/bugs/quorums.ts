@@ -3,38 +3,33 @@ import type { PlantedBug } from '../planted-bug.ts'
 /** Bugs in quorum identity and the persisted high watermark, which show when disks are lost. */
 export const quorumBugs: readonly PlantedBug[] = [
   {
-    name: 'bootstraps a quorum before all bootstrap voters have responded',
+    name: 'bootstraps a quorum with a majority',
     edits: [
       {
-        file: 'core/election/bootstrap.ts',
-        find: 'replica.now < replica.bootstrapMs',
-        replace: 'replica.now < 0',
-      },
-    ],
-  },
-  {
-    name: 'waits for a bootstrap voter from its own start',
-    edits: [
-      {
-        file: 'core/role-machine.ts',
-        find: 'replica.beginWith(voters)',
+        file: 'core/election/candidacy.ts',
+        find: 'if (votersFor.length === voters.length) return true',
         replace:
-          'replica.beginWith(voters)\n    replica.bootstrapMs = replica.now + 10 * replica.config.electionTimeoutMs',
+          'if (votersFor.length >= (bootstraps(replica) ? majority(voters) : voters.length)) return true',
       },
-      { file: 'core/election/candidacy.ts', find: 'if (isCutOff)', replace: 'if (false)' },
     ],
   },
   {
-    name: 'waits for a bootstrap voter while it is cut off',
-    edits: [{ file: 'core/election/candidacy.ts', find: 'if (isCutOff)', replace: 'if (false)' }],
-  },
-  {
-    name: 'starts an election with an empty log although it met a quorum',
+    name: 'counts the vote of a voter whose directory is unknown',
     edits: [
       {
-        file: 'core/quorum-membership.ts',
-        find: 'replica.joinQuorum(quorumId)',
-        replace: 'if (quorumId.length === 0) replica.joinQuorum(quorumId)',
+        file: 'core/election/candidacy.ts',
+        find: 'voter === self || voter.directoryId !== undefined',
+        replace: 'voter === self || true',
+      },
+    ],
+  },
+  {
+    name: 'leaves the directories out of the first record',
+    edits: [
+      {
+        file: 'core/election/candidacy.ts',
+        find: 'replica.firstDirectories.set(voter, response.directoryId)',
+        replace: 'replica.firstDirectories.clear()',
       },
     ],
   },
