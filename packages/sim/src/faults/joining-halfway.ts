@@ -11,6 +11,8 @@ export async function beginWithoutSome(context: FaultContext): Promise<void> {
   const { cluster, random, electionTimeoutMs } = context
   await cluster.run(20 * electionTimeoutMs, () => cluster.leader !== undefined)
   keepAway(context)
+  // The log must continue after its first voters record.
+  cluster.leader?.write(0, 3)
   await cluster.run(20 * electionTimeoutMs, () => replaceableVoters(cluster).length > 0)
   joinHalfway(context)
   await cluster.run(random.between(2, 8) * electionTimeoutMs)
