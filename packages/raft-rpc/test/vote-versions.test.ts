@@ -18,7 +18,7 @@ const request: VoteRequest = {
   preVote: true,
 }
 const granted: VoteResponse = { type: 'vote', epoch: 0, granted: true }
-const named: VoteResponse = { ...granted, directoryId: 'd2' }
+const named: VoteResponse = { ...granted, directoryId: 'd2', voterIds: [1, 2] }
 const inTime = { timeoutMs: 10_000 }
 
 /** Vote as release 0.13 serves it. */

@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 export { ControlRecordType } from './core/control-records.ts'
+export { checkListed } from './driver/check-listed.ts'
 export { describeWait } from './core/election/bootstrap.ts'
 export { maxAttachmentBytes } from './attachments.ts'
 export { maxNodeId } from './messages.ts'

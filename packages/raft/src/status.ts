@@ -52,7 +52,7 @@ export interface RaftStatus {
   readonly voters: readonly Voter[]
   /** Whether the record that names them is committed, as far as this node knows. */
   readonly areVotersCommitted: boolean
-  /** Present while the first election of a quorum waits for these voters: they do not respond, or were opened with `joins`. */
+  /** Present while the first election of a quorum waits for these voters: they do not respond, were opened with `joins`, or are missing from a voter's list. */
   readonly awaitedVoters?: readonly NodeId[]
   /** The voter change in progress, on the leader. */
   readonly voterChange: VoterChangeStatus | undefined

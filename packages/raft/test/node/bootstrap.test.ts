@@ -1,4 +1,4 @@
-import { silentLogger as logger } from '@quorate/base'
+import { silentLogger as logger, sleep } from '@quorate/base'
 import t, { type Test } from 'tap'
 import {
   DeliveryError,
@@ -98,6 +98,41 @@ t.test('a first start also waits for a listed voter that was opened to join', as
   const nodes = [first, second, open(3)]
   await clock.advance(1_000)
   t.ok(leaderOf(nodes))
+})
+
+t.test('a first start allows a distant voter the request timeout', async (t) => {
+  const { clock, open } = cluster(t, (transport) => ({
+    ...transport,
+    async request(to, request, limits) {
+      const isDistant = to === 3 || (request.type === 'vote' && request.candidateId === 3)
+      if (isDistant) await sleep(clock, 500)
+      return transport.request(to, request, limits)
+    },
+  }))
+  const nodes = [1, 2, 3].map((id) => open(id, { electionTimeoutMs: 150, requestTimeoutMs: 1_000 }))
+  await clock.advance(2_000)
+  t.ok(leaderOf(nodes))
+})
+
+t.test('a first start names a voter that does not list itself', async (t) => {
+  const { clock, open } = cluster(t)
+  const [first] = [open(1), open(2), open(3, { voters: [1, 2] })]
+  await clock.advance(10_000)
+  t.match(first.status(), { epoch: 0, awaitedVoters: [3] })
+})
+
+t.test('an emptied voter with an outdated list also waits for the voters that another lists', async (t) => {
+  const { clock, open, close, write, emptied } = cluster(t)
+  const nodes = [open(1, { voters: [1, 2] }), open(2), open(3)]
+  await clock.advance(2_000)
+  t.equal(await write(leaderOf(nodes)!, 'one'), 'committed', 'the longest list begins the quorum')
+  t.equal(nodes[0]!.status().voters.length, 3)
+  await close(...nodes)
+
+  const empty = [open(1, { voters: [1, 2], ...emptied(1) }), open(2, emptied(2))]
+  await clock.advance(60_000)
+
+  for (const node of empty) t.match(node.status(), { epoch: 0, awaitedVoters: [3] })
 })
 
 t.test('waitForAllVoters accepts only true', async (t) => {

@@ -71,6 +71,26 @@ for (const [where, words, more] of [
     }
   })
 
+t.test('an older snapshot that cannot be read does not stop a start', async (t) => {
+  const disk = await run(t, 1, ['a'])
+  const before = open(t, disk)
+  await clock.advance(100)
+  await clock.settle(before.raft.snapshot())
+  await clock.settle(before.raft.close())
+  const [older, newer] = disk.snapshots.all
+  const contents = disk.snapshots.contents.bind(disk.snapshots)
+  disk.snapshots.contents = async function* (id, options) {
+    if (id.endOffset === older!.endOffset) throw Object.assign(new Error('EIO'), { code: 'LOG_IO' })
+    yield* contents(id, options)
+  }
+
+  const { state } = open(t, disk)
+  await clock.advance(100)
+
+  t.ok(newer)
+  t.same(state.words, ['a', 'last'])
+})
+
 t.test('a recovery refuses them too', async (t) => {
   const { log } = await run(t, 1, ['a'])
   const { snapshots } = await run(t, 2, ['x'])

@@ -7,7 +7,7 @@ export function withoutDirectories(transport: RaftTransport): RaftTransport {
     async request(to, request, limits) {
       const response = await transport.request(to, request, limits)
       if (response.type !== 'vote') return response
-      const { directoryId: _, ...rest } = response
+      const { directoryId: _, voterIds: __, ...rest } = response
       return rest
     },
   }

@@ -247,6 +247,6 @@ function offsetOf(resumePoint: string): Offset {
 
 function withoutDirectory(response: RaftResponse): RaftResponse {
   if (response.type !== 'vote') return response
-  const { directoryId: _, ...rest } = response
+  const { directoryId: _, voterIds: __, ...rest } = response
   return rest
 }

@@ -28,6 +28,16 @@ t.test('a staggered first start elects a leader when the last voter starts', asy
   t.same(await votersOf(nodes[0]!), all)
 })
 
+t.test('a listed voter that was set up to join needs an empty directory, as the message says', async (t) => {
+  const { open, root } = diskSite(t, 1)
+  const [one, , three] = await Promise.all([open(1, all), open(2, all), open(3, all, { start: 'join' })])
+  await t.rejects(one.barrier(), { message: /waits for voter 3;.* set up to join needs an empty directory/ })
+  await three.close()
+  await rm(`${root}/3`, { recursive: true })
+  await open(3, all)
+  t.same(await votersOf(one), all)
+})
+
 t.test('two empty disks of three wait for the third voter', async (t) => {
   /** Starts voters 2 and 3 of a stopped quorum without their directories, and then voter 1 as the message says. */
   async function startEmpty(site: ReturnType<typeof diskSite>) {

@@ -100,6 +100,16 @@ t.test(
   },
 )
 
+t.test("a directory that has joined may list only itself only with start: 'join'", async (t) => {
+  const site = diskSite(t, 1)
+  const [two] = await grown(site)
+  await site.open(1, all)
+  await two.barrier()
+  await two.close()
+  await t.rejects(site.open(2, [2]), { code: 'RAFT_VOTER_UNLISTED', message: /node 1 and node 3/ })
+  t.same(await notesOf(await site.open(2, all)), [1])
+})
+
 for (const kind of ['restore', 'move'])
   t.test(`others join the target of a ${kind}, which lists them at its next start`, async (t) => {
     const site = diskSite(t, 1)

@@ -6,7 +6,7 @@ import type { Replica } from '../state/replica.ts'
 import type { Candidate, Prospective, Transition } from '../state/roles.ts'
 import { majority } from '../voters/quorum.ts'
 import { warnOfUnknownDirectory } from '../warnings.ts'
-import { bootstraps, firstVoters } from './bootstrap.ts'
+import { bootstraps, firstVoters, unlistedBy } from './bootstrap.ts'
 
 /**
  * Prospective: requests pre-votes in its current epoch. In this role and the next, some logs need all voters: see {@link elects}.
@@ -43,8 +43,10 @@ export function enterCandidate(replica: Replica): Candidate {
 }
 
 function newElection(replica: Replica): { granted: Set<NodeId>; rejected: Set<NodeId>; deadlineMs: number } {
-  const { electionTimeoutMs } = replica.config
-  const deadlineMs = replica.now + replica.randomBetween(electionTimeoutMs, 2 * electionTimeoutMs)
+  const { electionTimeoutMs, requestTimeoutMs } = replica.config
+  // A bootstrap also needs the slowest voter, for which the election timeout is not chosen.
+  const slowestMs = bootstraps(replica) ? requestTimeoutMs : 0
+  const deadlineMs = replica.now + slowestMs + replica.randomBetween(electionTimeoutMs, 2 * electionTimeoutMs)
   return { granted: new Set(), rejected: new Set(), deadlineMs }
 }
 
@@ -77,7 +79,7 @@ export function countVote(
 ): void {
   const isThisElection = request.epoch === replica.epoch && request.preVote === (role.name === 'prospective')
   if (!isThisElection) return
-  if (response?.granted === true) {
+  if (response?.granted === true && unlistedBy(replica, response).length === 0) {
     if (request.preVote && bootstraps(replica) && response.directoryId !== undefined)
       replica.firstDirectories.set(voter, response.directoryId)
     role.granted.add(voter)

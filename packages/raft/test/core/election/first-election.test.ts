@@ -62,8 +62,10 @@ t.test('a log that ends before the first voters record needs every voter too', a
   t.equal(node.core.role, 'prospective')
 })
 
-t.test('a voter names its directory when it grants a request that names none', async (t) => {
-  t.match(replies(emptyVoter().request(firstRequest)), [{ granted: true, directoryId: 'd1' }])
+t.test('a voter names its directory and its list in the first round of a bootstrap', async (t) => {
+  t.match(replies(emptyVoter().request(firstRequest)), [
+    { granted: true, directoryId: 'd1', voterIds: [1, 2, 3] },
+  ])
   t.match(replies(new CoreHarness().request({ ...voteRequest, voterDirectoryId: 'd1' })), [
     { granted: true, directoryId: undefined },
   ])

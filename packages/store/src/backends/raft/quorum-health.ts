@@ -73,7 +73,12 @@ export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generat
 /** The causes that a node knows. */
 export function whyNoLeader(status: RaftStatus, refusal: string | undefined): string | undefined {
   const { awaitedVoters } = status
-  const causes = [refusal, awaitedVoters && describeWait(awaitedVoters), emptiedVoter(status)]
+  const causes = [
+    refusal,
+    awaitedVoters && describeWait(awaitedVoters),
+    emptiedVoter(status),
+    unknownVoter(status),
+  ]
   return causes.filter((cause) => cause !== undefined).join('; ') || undefined
 }
 
@@ -84,6 +89,12 @@ function emptiedVoter({ id, quorumId, endOffset, voters }: RaftStatus): string |
     `node ${id} has an empty log of an existing quorum, and has no vote if its disk is new; if a majority of the disks is missing, ` +
     'bring them back, or recover from a remaining one with `recoverStore` or `quorate store recover`'
   )
+}
+
+function unknownVoter({ id, quorumId, endOffset, voters }: RaftStatus): string | undefined {
+  const unknown = voters.find((voter) => voter.id !== id && voter.directoryId === undefined)
+  if (quorumId === undefined || endOffset === 0 || unknown === undefined) return undefined
+  return `the log lacks the directory of voter ${unknown.id}, so its vote counts only if all voters run; if their disks are lost, recover from a remaining one`
 }
 
 /** A voter that sends but cannot receive is elected again and again. Such a term must not end the problem. */

@@ -1,4 +1,4 @@
-import type { NodeId, RaftNode, RaftOptions, StateMachine } from '@quorate/raft'
+import type { NodeId, RaftNode, RaftOptions, StateMachine, Voter } from '@quorate/raft'
 import type { Address } from '@quorate/transport'
 import type { Trouble } from '../../problems/problem.ts'
 import type { MessageHandler } from '../../protocol/return-path.ts'
@@ -73,6 +73,8 @@ export interface RaftOrderingOptions {
   readonly peerCheckIntervalMs?: number
   /** `peers` does not list this node, so it need not vote. @default false */
   readonly isUnlisted?: boolean
+  /** Throws if this node must not open beside the voters of its log. */
+  readonly checkVoters?: (voters: readonly Voter[]) => void
   /** If set, `failed` resolves with STORE_OBSERVER_RESET when a restore or recovery has left this observer behind. @default it does not */
   readonly restoreWatch?: RestoreWatch | undefined
   /** Milliseconds that a membership request may wait for a leader. */

@@ -211,6 +211,7 @@ export class RaftOrdering implements Ordering {
     }
     const knowsOthers = Object.keys(peers).some((id) => Number(id) !== this.nodeId)
     await replay(raft, { leads, hasPeers: link !== undefined, knowsOthers, clock, timeoutMs })
+      .then(() => this.#options.checkVoters?.(raft.status().voters))
       .catch((error: unknown) => Promise.reject(withResetAdvice(error as Error, raft)))
       .finally(() =>
         restoreWatch?.start({
