@@ -54,8 +54,8 @@ async function committedWords(t: Test) {
   }
   await Promise.all([...nodes.map(({ raft }) => raft.close()), clock.advance(1_000)])
   /** `id` as it is set up in the beginning, on another disk. */
-  const openAnew = (id: number) => open(id, { directoryId: `disk-${id}-new`, log: memoryLog() })
-  return { clock, open, openAnew, copies }
+  const openEmpty = (id: number) => open(id, { directoryId: `disk-${id}-new`, log: memoryLog() })
+  return { clock, open, openEmpty, copies }
 }
 
 async function copyOf(log: RaftLog): Promise<RaftLog> {
@@ -95,8 +95,8 @@ async function recover(
 t.test(
   'two of three disks are lost while a complete node runs: no leader is elected without it',
   async (t) => {
-    const { clock, open, openAnew } = await committedWords(t)
-    const empty = [openAnew(2), openAnew(3)]
+    const { clock, open, openEmpty } = await committedWords(t)
+    const empty = [openEmpty(2), openEmpty(3)]
     await clock.advance(300)
     const first = open(1)
 
@@ -113,8 +113,8 @@ t.test(
 t.test(
   'they are lost while it is down: the empty voters wait for it, and a recovery keeps its data',
   async (t) => {
-    const { clock, open, openAnew } = await committedWords(t)
-    const empty = [openAnew(2), openAnew(3)]
+    const { clock, open, openEmpty } = await committedWords(t)
+    const empty = [openEmpty(2), openEmpty(3)]
     await clock.advance(120_000)
     t.equal(leaderOf(empty), undefined)
     for (const { raft } of empty) {
@@ -137,9 +137,8 @@ t.test(
 )
 
 t.test('a voter of another quorum follows no leader, and keeps its data', async (t) => {
-  const { clock, open } = await committedWords(t)
-  const anew = (id: number) => open(id, { directoryId: `disk-${id}-new`, log: memoryLog() })
-  const [third, ...others] = [anew(1), anew(2), anew(3)] as const
+  const { clock, open, openEmpty } = await committedWords(t)
+  const [third, ...others] = [openEmpty(1), openEmpty(2), openEmpty(3)] as const
   await clock.advance(5_000)
   await clock.settle(third.raft.close())
   const first = open(1)
