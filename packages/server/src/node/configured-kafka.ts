@@ -31,7 +31,7 @@ export async function openConfiguredKafka(
     throw new ServerError(
       'CONFIG_INVALID',
       `${path} holds records, but the config file has no "kafka" section`,
-      'Restore the section. To discard the records of this broker, delete that directory',
+      'Restore the section. To run this broker without records, move its replicas, stop it, unregister it and delete that directory',
     )
   }
   const {

@@ -6,6 +6,7 @@ import type { Settings } from '../settings.ts'
 import { isActive } from '../../state/activity.ts'
 import { addressOfEndPoint } from '../../state/address.ts'
 import { type Broker, endPoint, supportedFeature } from '../../state/brokers.ts'
+import { comparisonLevel } from '../../state/comparison.ts'
 import { heartbeats } from '../../state/heartbeats.ts'
 import { goOn, sweep } from './sweep.ts'
 
@@ -32,7 +33,8 @@ const request = {
  * @returns `brokerEpoch`, which the broker sends with every request.
  *
  * Refuses with INCONSISTENT_CLUSTER_ID, DUPLICATE_BROKER_REGISTRATION (another process with this id and other log directories
- * has a live session), INVALID_REGISTRATION, UNSUPPORTED_VERSION (the broker does not support a feature level of the cluster).
+ * has a live session), INVALID_REGISTRATION (also if the broker is registered with partition storage, and now has none),
+ * UNSUPPORTED_VERSION (the broker does not support a feature level of the cluster).
  */
 export const registerBroker = ({ sessionTimeoutMs, partitionsInTurn }: Settings) =>
   command({ ...cluster, heartbeats }, request, (tx, broker, at) => {
@@ -58,6 +60,11 @@ export const registerBroker = ({ sessionTimeoutMs, partitionsInTurn }: Settings)
     if (!rest.features.some(({ name }) => name === 'metadata.version'))
       return refuse('INVALID_REGISTRATION', {
         message: "the broker's features do not include metadata.version",
+      })
+    // As a leader, it would add replicas to the ISR without checking their logs, and one of those could erase committed records.
+    if (comparisonLevel(old) > 0 && comparisonLevel(rest) === 0)
+      return refuse('INVALID_REGISTRATION', {
+        message: `broker ${brokerId} had partition storage, and now has none; start it with its storage, or move its replicas, stop it and unregister it first`,
       })
     const featureFault = faultOfFeatures(tx, rest.features)
     if (featureFault !== undefined) return refuse('UNSUPPORTED_VERSION', { message: featureFault })
