@@ -1,11 +1,11 @@
 // Virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { silentLogger } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
-import { Cluster, codeOf, shard } from './support/cluster.ts'
+import { Cluster, type ClusterOptions, codeOf, shard } from './support/cluster.ts'
 
 const all = [11, 12, 13]
+const refusal = { code: 'SHARD_UNAVAILABLE', message: /another cluster.*connect a new client/ }
 
 async function startAt(cluster: Cluster, id: number, listen: string) {
   await (await cluster.launch(id, { listen })).broker.ready()
@@ -18,8 +18,8 @@ async function moveTo(cluster: Cluster, id: number, listen: string) {
 }
 
 /** Two clusters with a topic `marks`, and a transport on which any address can be given to the second one. */
-async function open(t: Test) {
-  const [production, staging] = [await Cluster.open(t), await Cluster.open(t)]
+async function open(t: Test, options: ClusterOptions = {}) {
+  const [production, staging] = [await Cluster.open(t, options), await Cluster.open(t, options)]
   const taken = new Set<string>()
   const [own, foreign] = [production, staging].map(({ network }) => network.transport('client'))
   const transport = {
@@ -27,74 +27,65 @@ async function open(t: Test) {
     connect: (address: string, options?: object) =>
       (taken.has(address) ? foreign! : own!).connect(address, options),
   }
-  const codes: string[] = []
-  const logger = { ...silentLogger, warn: ({ code }: { code?: string }) => void codes.push(code!) }
-  const connect = (more = {}) => production.connect({ transport, logger, timeoutMs: 8_000, ...more })
+  const connect = (more = {}) => production.connect({ transport, timeoutMs: 8_000, ...more })
   const replaceAll = async () => {
     for (const id of all) await production.stop(id)
     for (const id of all) taken.add(`server-${id}:1`)
   }
-  return { production, staging, taken, codes, connect, replaceAll }
+  return { production, staging, taken, connect, replaceAll }
 }
 
-for (const servers of [['server-12:1', 'server-13:1'], ['server-11:1']])
-  t.test(
-    `clients of ${servers.join()} skip a server of another cluster at the address of their leader`,
-    async (t) => {
-      const { production, staging, taken, codes, connect } = await open(t)
-      const clients = Array.from({ length: 20 }, () => connect({ servers }))
-      for (const client of clients) await client.write(shard, 'a')
-      await moveTo(production, 11, 'server-11:2')
-      taken.add('server-11:1')
-      for (const client of clients) await client.write(shard, 'b')
-      t.strictSame([production.stored(12)!.marks.length, staging.contents(), codes], [40, ['', '', ''], []])
-    },
-  )
+for (const [kind, options] of [
+  ['another id', {}],
+  ['the same id', { clusterId: 'shop' }],
+] as const) {
+  for (const servers of [['server-12:1', 'server-13:1'], ['server-11:1']])
+    t.test(
+      `clients of ${servers.join()} skip a cluster with ${kind} at the address of their leader`,
+      async (t) => {
+        const { production, staging, taken, connect } = await open(t, options)
+        const clients = Array.from({ length: 20 }, () => connect({ servers }))
+        for (const client of clients) await client.write(shard, 'a')
+        await moveTo(production, 11, 'server-11:2')
+        taken.add('server-11:1')
+        for (const client of clients) await client.write(shard, 'b')
+        t.strictSame([production.stored(12)!.marks.length, staging.contents()], [40, ['', '', '']])
+      },
+    )
 
-t.test(
-  'a client stays while a server of its cluster responds, even if that one does not serve',
-  async (t) => {
-    const { production, staging, taken, codes, connect } = await open(t)
-    const client = connect()
-    await client.write(shard, 'a')
-    for (const id of [11, 12]) await production.stop(id)
-    for (const id of [11, 12]) taken.add(`server-${id}:1`)
-    production.network.block('observer-13', 'controller')
-    await sleep(3_000)
-    t.equal(await codeOf(client.write(shard, 'b')), 'SHARD_UNAVAILABLE')
-    t.strictSame([staging.contents()[0], codes], ['', []])
-  },
-)
-
-t.test(
-  'a client moves to a cluster that has replaced its own, and returns when its own is back',
-  async (t) => {
-    const { production, staging, taken, codes, connect, replaceAll } = await open(t)
+  t.test(`a client refuses a cluster with ${kind} at all its addresses, and waits for its own`, async (t) => {
+    const { production, staging, taken, connect, replaceAll } = await open(t, options)
     const client = connect()
     await client.write(shard, 'a')
     await replaceAll()
-    await client.write(shard, 'b')
-    t.strictSame([staging.contents()[0], codes], ['b', ['SHARD_CLUSTER_CHANGED']])
-    // Its leader there keeps serving.
+    await t.rejects(client.write(shard, 'b'), refusal)
+    await t.rejects(client.read(shard, null), refusal)
+    await t.rejects(client.shardCount('marks'), refusal)
+    await t.rejects(client.shardCount('only-in-production'), refusal)
+    await connect().write(shard, 'new')
     await staging.stop(13)
     taken.delete('server-13:1')
     await Promise.all(all.map((id) => startAt(production, id, `server-${id}:${id === 13 ? 1 : 2}`)))
-    await sleep(6_000)
     await client.write(shard, 'c')
-    t.strictSame([production.contents()[0], staging.contents()[0], codes.length], ['a c', 'b', 2])
-  },
-)
+    t.strictSame([await client.read(shard, null), staging.contents()[0]], [['a', 'c'], 'new'])
+  })
+
+  t.test(`the error names a cluster with ${kind}, although the other addresses are silent`, async (t) => {
+    const { production, taken, connect } = await open(t, options)
+    const clients = all.map((_, first) => connect({ random: () => first / all.length }))
+    for (const client of clients) await client.write(shard, 'a')
+    for (const id of all) await production.stop(id)
+    taken.add('server-12:1')
+    for (const client of clients) await t.rejects(client.write(shard, 'b'), refusal)
+  })
+}
 
 t.test('with clusterId, a client uses no other cluster, not even at its first call', async (t) => {
   const { production, staging, connect, replaceAll } = await open(t)
   const [early, late] = [1, 2].map(() => connect({ clusterId: production.controller.image.clusterId }))
   await early!.write(shard, 'a')
   await replaceAll()
-  for (const client of [early!, late!])
-    await t.rejects(client.write(shard, 'b'), {
-      code: 'SHARD_UNAVAILABLE',
-      message: /another cluster.*connect a new client/,
-    })
+  for (const client of [early!, late!]) await t.rejects(client.write(shard, 'b'), refusal)
   t.equal(staging.contents()[0], '')
   t.throws(() => connect({ clusterId: 1 }), TypeError)
 })
@@ -121,7 +112,7 @@ t.test('shardCount sees a topic that has just grown', async (t) => {
   const cluster = await Cluster.open(t, { network: { latencyMs: { minMs: 0, meanMs: 20 } } })
   const counts = []
   for (let count = 2; count < 22; count++) {
-    await cluster.controller.execute.createPartitions({ topics: [{ name: 'marks', count }] })
+    await cluster.grow(count)
     counts.push((await cluster.client.shardCount('marks')) - count)
   }
   t.strictSame(counts, Array(20).fill(0))
@@ -157,17 +148,6 @@ t.test('a client that reaches only its leader does not wait for the other server
   await sleep(200)
   await cluster.start(11)
   t.equal(await write, 'ok')
-})
-
-t.test('an empty server at a given address does not keep a client from a rebuilt cluster', async (t) => {
-  const { staging, connect, replaceAll } = await open(t)
-  const client = connect()
-  await client.write(shard, 'a')
-  await replaceAll()
-  await staging.stop(13)
-  staging.network.block('observer-14', 'controller')
-  await staging.launch(14, { listen: 'server-13:1' })
-  t.equal(await codeOf(client.write(shard, 'b')), 'ok')
 })
 
 t.test('a new client skips a server that is left over from a cluster without controllers', async (t) => {

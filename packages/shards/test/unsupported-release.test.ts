@@ -7,7 +7,7 @@ import { Cluster, shard } from './support/cluster.ts'
 
 const message = /before 0\.13.*to 0\.13 first, or stop them all/
 const refused = { code: 'SHARD_RELEASE_UNSUPPORTED', message }
-const inVersion0 = (api: Api): Api => ({ ...api, minVersion: 0 })
+const inVersion0 = (api: Api): Api => ({ ...api, minVersion: 0, versions: api.versions.slice(0, 1) })
 const oldHandlers = [locateApi, exportApi, importApi].map((api) =>
   handle(inVersion0(api), () => t.fail('a request of version 0 is sent')),
 )

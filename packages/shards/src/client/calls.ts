@@ -101,8 +101,8 @@ export class Calls {
     const attempt = async (deadlineMs: number): Promise<{ response: Response; isRepeat: boolean }> => {
       const found = this.#ports.routes.to(name)
       const route = 'shard' in found ? found : await this.until(deadlineMs, found, signal)
-      if (doubted !== undefined && !leadsToSameShard(route, doubted))
-        throw new ShardError('SHARD_NOT_FOUND', 'the topic or its cluster has been replaced')
+      if (doubted !== undefined && route.shard.topicId !== doubted.shard.topicId)
+        throw new ShardError('SHARD_NOT_FOUND', 'the topic has been replaced')
       const isRepeat = doubted !== undefined
       const body = bodyOf(isRepeat ? (lostLeaders < maxLostLeaders ? 'repeat' : 'settle') : 'first')
       try {
@@ -219,10 +219,6 @@ function mayHaveRun(cause: unknown): boolean {
 
 function isTooOld(cause: unknown): boolean {
   return errorCode(cause) === 'RPC_UNSUPPORTED_VERSION'
-}
-
-function leadsToSameShard(a: Route, b: Route): boolean {
-  return a.shard.topicId === b.shard.topicId && a.clusterChanges === b.clusterChanges
 }
 
 function unknownOutcome(cause: unknown): ShardError {

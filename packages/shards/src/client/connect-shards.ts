@@ -9,11 +9,10 @@ import {
   onlyFields,
   optional,
   type Random,
-  systemClock,
   text,
   withDefault,
 } from '@quorate/base'
-import { backgroundClock, loggerOption, processWarnings } from '@quorate/base/internal'
+import { loggerOption } from '@quorate/base/internal'
 import { errorMessage } from '@quorate/broker/internal'
 import { packValue, unpackValue } from '@quorate/store/internal'
 import type { Address, LoginCredentials, Transport } from '@quorate/transport'
@@ -33,8 +32,8 @@ export interface ConnectShardsOptions {
   /** The addresses of some shard servers. They name the leaders, which the client must also reach. */
   readonly servers: readonly Address[]
   /**
-   * The id that `beginCluster` has set. The client then uses no other cluster. Without it, the client moves to a cluster that has replaced
-   * its own at the addresses in `servers`, and warns with SHARD_CLUSTER_CHANGED. @default that of the first server that serves it
+   * The id that `beginCluster` has set. A client never leaves the cluster that has first served it. With this option, that cannot be a
+   * cluster with another id. @default that of the first server that serves it
    */
   readonly clusterId?: string
   /** @default TCP */
@@ -43,7 +42,7 @@ export interface ConnectShardsOptions {
   readonly credentials?: LoginCredentials
   /** Milliseconds for one call with its retries, or for one piece of an export or import. @default 30_000 */
   readonly timeoutMs?: number
-  /** Receives each retry at `debug`. @default process warnings about the cluster's id */
+  /** Receives each retry at `debug`. @default silentLogger */
   readonly logger?: Logger
   /** @default systemClock */
   readonly clock?: Clock
@@ -153,19 +152,8 @@ export function openClient(caller: string, options: ConnectShardsOptions): Opene
     logger,
     ...(credentials && { credentials }),
   })
-  const servers = new Servers({
-    given,
-    clusterId,
-    connections,
-    clock: clock === systemClock ? backgroundClock : clock,
-    random,
-    logger: options.logger === undefined ? processWarnings(() => true, clock) : logger,
-  })
-  const routes = new Routes(servers, clock, timeoutMs)
-  const close = (): Promise<void> => {
-    servers.close()
-    return connections.close()
-  }
+  const routes = new Routes(new Servers({ given, clusterId, connections, random }), clock, timeoutMs)
+  const close = (): Promise<void> => connections.close()
   const callPorts = { connections, routes, timeoutMs, clock, random, logger }
   const calls = new Calls(callPorts)
   const ports = { ...callPorts, calls, pieceBytes }

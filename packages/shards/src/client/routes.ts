@@ -15,8 +15,6 @@ export interface ShardName {
 export interface Route {
   readonly shard: ShardAddress
   readonly address: Address
-  /** How often the client had changed its cluster. A restored copy of a cluster has the same topic ids. */
-  readonly clusterChanges: number
   /** A server has named another leader since. */
   hasMoved: boolean
   isBeingChecked: boolean
@@ -39,17 +37,12 @@ export class Routes {
   readonly #topicIds = new Map<string, string>()
   #refreshedMs: number
   #calls = 0
-  #clusterChanges = 0
 
   constructor(servers: Servers, clock: Clock, timeoutMs: number) {
     this.#barrierMs = Math.min(maxBarrierMs, timeoutMs / 4)
     this.#servers = servers
     this.#clock = clock
     this.#refreshedMs = clock.now()
-    servers.onChange = () => {
-      this.#clusterChanges += 1
-      this.#clear()
-    }
   }
 
   to(name: ShardName): Route | Promise<Route> {
@@ -135,7 +128,7 @@ export class Routes {
   }
 
   #routeTo(shard: ShardAddress, address: Address): Route {
-    return { shard, address, clusterChanges: this.#clusterChanges, hasMoved: false, isBeingChecked: false }
+    return { shard, address, hasMoved: false, isBeingChecked: false }
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '@quorate/base'
 import { within } from '@quorate/base/internal'
-import type { Broker, ControllerChannel } from '@quorate/broker'
+import type { Broker, ControllerChannel, DiskLabel } from '@quorate/broker'
 import type { ControllerImage } from '@quorate/controller'
 import { addressOfEndPoint } from '@quorate/controller/internal'
 import { handle, type HandledApi, type RequestOf, type ResponseOf, type RpcContext } from '@quorate/transport'
@@ -17,8 +17,8 @@ import {
 /** What a server needs to name leaders. */
 export interface LocatePorts {
   readonly store: Pick<ControllerChannel, 'barrier' | 'image'>
-  /** The cluster that the disk belongs to. The store knows it only once it has reached a controller. */
-  readonly labelledClusterId: string | undefined
+  /** Says whose the disk is, before the store has reached a controller. Undefined until an empty disk is labelled. */
+  readonly label: () => DiskLabel | undefined
   /** Undefined while the server starts or closes. */
   readonly broker: () => Broker | undefined
   readonly clock: Clock
@@ -32,9 +32,9 @@ export function locateHandler(ports: LocatePorts): HandledApi {
   return handle(servedLocateApi, async (request, context) => {
     if (context.version === 0) throw refusalOf(releaseUnsupported('the client'))
     try {
-      return { ...(await locate(request, context, ports)), ...membershipOf(ports) }
+      return { ...(await locate(request, context, ports)), ...membershipOf(ports, context) }
     } catch (error) {
-      throw error instanceof ShardError ? refusalOf(error, membershipOf(ports)) : error
+      throw error instanceof ShardError ? refusalOf(error, membershipOf(ports, context)) : error
     }
   })
 }
@@ -75,9 +75,11 @@ async function locate(
   throw new ShardError('SHARD_NOT_FOUND', `there is no topic ${topicName} with a partition ${partitionId}`)
 }
 
-function membershipOf({ store: { image }, labelledClusterId }: LocatePorts): Membership {
-  const clusterId = labelledClusterId ?? image.clusterId
-  return { clusterId, servers: clusterId === image.clusterId ? someServers(image) : [] }
+function membershipOf({ store: { image }, label }: LocatePorts, { version }: RpcContext): Membership {
+  const { clusterId = image.clusterId, storeId, restoredAt } = label() ?? {}
+  const membership = { clusterId, servers: clusterId === image.clusterId ? someServers(image) : [] }
+  if (version < 2 || typeof storeId !== 'string') return membership
+  return { ...membership, store: { id: storeId, isRestored: restoredAt !== 0 } }
 }
 
 function someServers({ brokers }: ControllerImage): Server[] {

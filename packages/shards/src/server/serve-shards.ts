@@ -165,7 +165,8 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
   const parts = closers()
   try {
     const disk = parts.add(await diskAt(options.path))
-    const hasLabel = disk.label !== undefined
+    let { label } = disk
+    const hasLabel = label !== undefined
     if (extension !== undefined) {
       const brokerEpoch = (): number | undefined => server?.broker.brokerEpoch
       const host = { ...ports, id: others.id, store, connections, hasLabel, brokerEpoch, fail: onFailed }
@@ -178,7 +179,6 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
     const watching = { store, peerTimeoutMs, transport, credentials, clock, random, logger }
     const peers = watchesPeers ? parts.add(new PeerWatch(watching)) : undefined
     const broker = (): Broker | undefined => (shutdown?.hasBegun === false ? server?.broker : undefined)
-    const labelledClusterId = disk.label?.clusterId
     const clientPorts = {
       ...options,
       store,
@@ -188,7 +188,7 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
       metrics,
       logger,
       broker,
-      labelledClusterId,
+      label: () => label,
     }
     const listener = parts.add(
       await serveRpc({
@@ -215,7 +215,13 @@ export async function serveOn<Change, Query, D extends Controller = Controller>(
         maxLagMs,
         maxCopiesPerFollower: options.maxCopiesPerFollower,
         endPoints: [{ name: 'SHARDS', ...endPointOfAddress(options.advertised ?? listener.address) }],
-        label: { read: () => disk.label, write: (label) => disk.writeLabel(label) },
+        label: {
+          read: () => label,
+          async write(next) {
+            await disk.writeLabel(next)
+            label = next
+          },
+        },
         publishers: [
           new Assignments(shards, () => server!.broker, leads, logger),
           ...(others.publishers ?? []),

@@ -1,4 +1,5 @@
 // For tests in virtual time. Stores, labels and locks are on the real disk.
+import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Logger, silentLogger } from '@quorate/base'
@@ -26,6 +27,7 @@ export const shard = { topicName: 'marks', partitionId: 0 }
 type ServerOptions = Partial<ServeShardsOptions<string, null>> & { limits?: Partial<Limits> }
 
 export interface ClusterOptions {
+  readonly clusterId?: string
   readonly ids?: number[]
   /** The replicas of each shard of the topic `marks`. */
   readonly assignments?: number[][]
@@ -61,12 +63,12 @@ export class Cluster {
     t: Test,
     options: ClusterOptions = {},
   ) {
-    const { ids = [11, 12, 13], assignments = [ids] } = options
+    const { ids = [11, 12, 13], assignments = [ids], clusterId } = options
     if (!existsSync(t.testdirName)) t.testdir()
     const cluster = new this(t, options)
     t.teardown(() => cluster.close())
     await cluster.openController()
-    await cluster.controller.execute.beginCluster({ clusterId: `cluster-${clusters}` })
+    await cluster.controller.execute.beginCluster({ clusterId: clusterId ?? `cluster-${clusters}` })
     await cluster.start(...ids)
     if (assignments.length > 0) await cluster.createTopic('marks', assignments)
     return cluster
@@ -132,6 +134,17 @@ export class Cluster {
       assignments: assignments.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
     }
     await this.controller.execute.createTopics({ topics: [topic] })
+  }
+
+  /** Adds shards to `marks`, with the replicas of its first. */
+  async grow(count: number) {
+    const assignments = Array.from({ length: count - this.partitions.length }, () => ({
+      brokerIds: [...this.partition.replicas],
+    }))
+    const { topics } = await this.controller.execute.createPartitions({
+      topics: [{ name: 'marks', count, assignments }],
+    })
+    assert.deepEqual(topics, [{ name: 'marks' }])
   }
 
   /** Starts a server, and does not wait until it is ready. */
