@@ -13,7 +13,7 @@ const index = store.image.indexes.get(topicName)
 if (index === undefined) throw new Error(`there is no index named ${topicName}`)
 
 await using client = connectShards<Change, void, Query, Answer>({ servers })
-// Growing a topic moves no data, so routing by `client.shardCount` would then miss most documents.
+// A topic can grow with `assignments`, which moves no data. Routing by `client.shardCount` would then miss most documents.
 const shard = { topicName, partitionId: crc32(id) % index.shards }
 if (verb === 'get') console.log((await client.read(shard, { id })) ?? 'no such document')
 else if (verb === 'put' || verb === 'delete')

@@ -31,7 +31,8 @@ t.test('the client finds its documents after the topic has grown', { timeout: 24
   const { run, store, client } = await openCluster(t.testdir(), [1], stack)
   // Its checksum is odd.
   await run('client', 'put', 'books', 'a', 'text')
-  await store.execute.createPartitions({ topics: [{ name: 'books', count: 2 }] })
+  const assignments = [{ brokerIds: [11, 12, 13] }]
+  await store.execute.createPartitions({ topics: [{ name: 'books', count: 2, assignments }] })
   await client.read({ topicName: 'books', partitionId: 1 }, { id: 'a' })
   t.equal(await run('client', 'get', 'books', 'a'), 'text\n')
   await t.rejects(run('client', 'get', 'films', 'a'), /no index named films/)

@@ -64,6 +64,18 @@ export const orderedBreaks: readonly OrderedBreak[] = [
       },
     ],
   },
+  {
+    // The program ignores the result of `createPartitions`, which has INVALID_PARTITIONS, and then misses the new shard.
+    code: 'SHARD_NOT_FOUND',
+    test: 'examples/sharded-documents/test/service.integration.test.ts',
+    step: [
+      {
+        file: 'examples/sharded-documents/test/service.integration.test.ts',
+        from: "{ name: 'books', count: 2 }",
+        to: "{ name: 'books', count: 2, assignments: [{ brokerIds: [11, 12, 13] }] }",
+      },
+    ],
+  },
 ]
 
 /** Runs test files. */

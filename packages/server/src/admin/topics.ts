@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { partitionPages, topicPages } from '../client/pages.ts'
+import { topicPages } from '../client/pages.ts'
 import { createTopics } from '../topics/create-topics.ts'
 import type { WantedTopic } from '../topics/topics-file.ts'
 import type { Controllers } from './controllers.ts'
@@ -71,31 +71,4 @@ export async function growTopic(
     partitions,
     ...refusalOf(`the topic "${name}" was not expanded`, outcome),
   }))
-}
-
-/**
- * A warning for each of these topics that has a replica on a server of the package `shards`.
- *
- * @throws STORE_NOT_AUTHORIZED without describe on the cluster
- */
-export async function shardWarnings(
-  { execute }: Controllers,
-  names: readonly string[],
-): Promise<readonly string[]> {
-  if (names.length === 0) return []
-  // Another node than the leader may not have the new partitions yet.
-  const { brokers } = await execute.describeCluster({})
-  const servers = brokers
-    .filter(({ endPoints }) => endPoints.some((endPoint) => endPoint.name === 'SHARDS'))
-    .map(({ brokerId }) => brokerId)
-  if (servers.length === 0) return []
-  const sharded = new Set<string>()
-  for await (const page of partitionPages({ read: execute }, names))
-    for (const { topic, replicas } of page)
-      if (replicas.some((id) => servers.includes(id))) sharded.add(topic)
-  return Array.from(
-    sharded,
-    (name) =>
-      `${name} has replicas on servers of shards, and growing moves no data: an application that routes by the number of shards no longer finds most keys; route by the previous number`,
-  )
 }

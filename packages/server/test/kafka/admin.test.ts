@@ -259,3 +259,17 @@ t.test('offsets can be listed and deleted, and do not apply to a recreated topic
   ])
   t.equal((await produce(client, '__consumer_offsets', batchOf(['x']))).error, 'INVALID_TOPIC_EXCEPTION')
 })
+
+t.test('CreatePartitions does not grow the internal topics', async (t) => {
+  const names = ['__consumer_offsets', '__transaction_state']
+  for (const [keyType, name] of names.entries()) {
+    await one.request(api.FindCoordinator, { keyType, coordinatorKeys: ['key'] })
+    await until(
+      async () => (await one.request(api.Metadata, { topics: [{ name }] })).topics[0]!.errorCode === 0,
+    )
+  }
+  const topics = names.map((name) => ({ name, count: 100, assignments: null }))
+  const { results } = await one.request(api.CreatePartitions, { topics })
+  t.same(errorsOf(results), ['INVALID_REQUEST', 'INVALID_REQUEST'])
+  for (const { errorMessage } of results) t.match(errorMessage, /cannot grow/)
+})

@@ -125,7 +125,7 @@ t.test('an edited count stops the first server, while the others serve all rows'
   const schemas = { accounts: z.int() }
   const { service, fill, has, refuses } = await open(t, schemas, [11, 12, 13])
   await fill('accounts', 20)
-  await service.controller.execute.createPartitions({ topics: [{ name: 'marks', count: 4 }] })
+  await service.grow(4)
   for (const count of [4, 1]) {
     await refuses(
       definitionOf(schemas, count),

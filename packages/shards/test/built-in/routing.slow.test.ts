@@ -11,8 +11,6 @@ const keyIn = (number: number, shards: number) =>
   Array.from({ length: 100 }, (_, index) => `k${index}`).find((key) => shardOf(key, shards) === number)!
 const exportOf = async (client: Pick<TypedShardClient, 'export'>, number: number) =>
   Buffer.concat(await Array.fromAsync(client.export(number)))
-const grow = (service: Service, count: number) =>
-  service.controller.execute.createPartitions({ topics: [{ name: 'marks', count }] })
 
 t.test('keys keep their shards, also after the topic has grown, and a scan finds each once', async (t) => {
   t.strictSame(
@@ -23,7 +21,7 @@ t.test('keys keep their shards, also after the topic has grown, and a scan finds
   const client = service.typed(of(3))
   const keys = Array.from({ length: 30 }, (_, index) => `k${index}`)
   await Promise.all(keys.map((key) => client.execute.add(key)))
-  await grow(service, 5)
+  await service.grow(5)
   await Promise.all(keys.map((key) => client.execute.add(key)))
   const rows = await Promise.all([0, 1, 2].map((number) => client.read.all({ shard: number })))
   t.ok(rows.every((some, number) => some.every(([key]) => shardOf(key, 3) === number)))

@@ -7,6 +7,7 @@ import { throttle, type Throttling, throttling } from '../quotas/throttle.ts'
 import type { Settings } from '../settings.ts'
 import { tooMany } from './create-topics.ts'
 import { topicNamed } from './find-topic.ts'
+import { refusalOfGrowth } from './fixed-size.ts'
 import { inTurns } from './in-turns.ts'
 import {
   addPartitions,
@@ -40,9 +41,12 @@ interface Grown {
 /**
  * Adds partitions to topics. Each topic is extended atomically and independently of the others. `validateOnly` writes nothing.
  *
- * @returns each topic's name, with any error: INVALID_REQUEST (named twice), UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS,
- *   INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, POLICY_VIOLATION (more than 10,000 in one request),
- *   THROTTLING_QUOTA_EXCEEDED
+ * No data moves. So `__consumer_offsets` and `__transaction_state` never grow, and a topic of shards, which has a replica on a
+ * broker with `isCaughtUp`, grows only with `assignments`. Pass them only if no key is routed by the number of shards.
+ *
+ * @returns each topic's name, with any error: INVALID_REQUEST (named twice, or an internal topic), UNKNOWN_TOPIC_OR_PARTITION,
+ *   INVALID_PARTITIONS (also for a topic of shards), INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, POLICY_VIOLATION
+ *   (more than 10,000 in one request), THROTTLING_QUOTA_EXCEEDED
  */
 export const createPartitions = (settings: Settings) =>
   command(
@@ -78,6 +82,8 @@ function growthOf(
   const partitions = count - firstPartition
   if (partitions <= 0)
     return failure('INVALID_PARTITIONS', `topic ${name} already has ${firstPartition} partitions`)
+  const refusal = refusalOfGrowth(tx, topic, assignments !== null)
+  if (refusal !== undefined) return refusal
   if (partitions > most) return failure('POLICY_VIOLATION', tooMany(partitions + mostPartitions - most))
   if (assignments !== null && assignments.length !== partitions) {
     const message = `${partitions} partitions are added, but ${assignments.length} assignments are given`

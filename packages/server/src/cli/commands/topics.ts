@@ -8,7 +8,7 @@ import { isDone } from '../../admin/apply/plan.ts'
 import { topicWarnings } from '../../admin/config-warnings.ts'
 import { pairsOf } from '../../admin/names.ts'
 import type { Outcome } from '../../admin/outcome.ts'
-import { createTopic, deleteTopics, growTopic, listTopics, shardWarnings } from '../../admin/topics.ts'
+import { createTopic, deleteTopics, growTopic, listTopics } from '../../admin/topics.ts'
 import {
   clusterCommand,
   type ClusterCommandOptions,
@@ -75,7 +75,7 @@ export function addTopicCommands(program: Command, terminal: Terminal): void {
     )
   clusterCommand(topics.command('grow'))
     .description(
-      'add partitions to a topic, without moving data; warns of a topic on servers of shards, if you may describe the cluster',
+      'add partitions to a topic, without moving data; refuses a topic of shards and an internal topic',
     )
     .argument('<name>')
     .requiredOption('--partitions <n>', 'new total number of partitions', numberFrom(1))
@@ -86,7 +86,6 @@ export function addTopicCommands(program: Command, terminal: Terminal): void {
           growTopic(client, name, partitions),
         {
           view: (grown) => linesOf(grown, ({ name, partitions }) => `${name} has ${partitions} partitions`),
-          remains: (client, name: string) => growthWarnings(client, [name]),
         },
       ),
     )
@@ -119,9 +118,7 @@ async function apply(
   await withClient(options, terminal, async (client) => {
     const plan = await planApply(client, file, { prune, reassign }, report)
     if (!json) for (const line of planLines(plan, file)) terminal.print(line)
-    const grown = plan.change.filter(({ partitions }) => partitions !== undefined).map(({ name }) => name)
-    for (const warning of [...topicWarnings(file.topics), ...(await growthWarnings(client, grown))])
-      terminal.warn?.(warning)
+    for (const warning of topicWarnings(file.topics)) terminal.warn?.(warning)
     if (!dryRun && !isDone(plan)) {
       await carryOut(client, plan, report)
       if (!json) terminal.print('done')
@@ -130,11 +127,6 @@ async function apply(
     failIfImpossible(plan)
     if (dryRun && !isDone(plan)) throw new Ending(2)
   })
-}
-
-/** Growing needs no right to describe, and a failed check says nothing to the users of Kafka's brokers. */
-function growthWarnings(...topics: Parameters<typeof shardWarnings>): Promise<readonly string[]> {
-  return shardWarnings(...topics).catch(() => [])
 }
 
 /** One line for each that was not refused. */
