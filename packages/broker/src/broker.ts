@@ -33,6 +33,7 @@ import {
 import { CurrentPartitions } from './isr/current-partitions.ts'
 import { hasSuccessor } from './isr/isr-proposal.ts'
 import { PartitionTable } from './isr/partition-table.ts'
+import type { LabelledDisk } from './shards/disk-label.ts'
 import type { LocalShards } from './shards/local-shards.ts'
 
 /**
@@ -61,7 +62,7 @@ export async function openBroker<D extends Controller = Controller>(
 /** What `openShardServer` adds to a broker. */
 interface ShardParts {
   readonly shards?: LocalShards
-  readonly claim?: Registration['checkOrigin']
+  readonly disk?: LabelledDisk
 }
 
 /** Connects the life cycle to the readers of the metadata. */
@@ -78,6 +79,7 @@ export class ClusterBroker implements Broker {
   /** Reports suspensions beside the readers, because a publisher may wait for one. */
   readonly #reports: RepeatedRequest
   readonly #shards: LocalShards | undefined
+  readonly #disk: LabelledDisk | undefined
   readonly #records: ReplicaManager | undefined
   readonly #confirmed: ConfirmedIsrs | undefined
   readonly #inSyncSets: InSyncSets
@@ -91,8 +93,9 @@ export class ClusterBroker implements Broker {
   /** The store's, at the first registration. */
   #restoredAt: number | undefined
   #error: Error | undefined
+  #isOrderly = false
 
-  constructor(options: ParsedBrokerOptions, { shards, claim }: ShardParts = {}) {
+  constructor(options: ParsedBrokerOptions, { shards, disk }: ShardParts = {}) {
     const { id, store, clock, random } = options
     const logger = childLogger(options.logger, { broker: id })
     const incarnationId = randomId(random)
@@ -101,8 +104,9 @@ export class ClusterBroker implements Broker {
     this.#gauges = new Gauges(options.metrics, logger)
     this.#options = options
     this.#shards = shards
+    this.#disk = disk
     this.#displacement = new Displacement(id, incarnationId, clock)
-    this.#driver = this.#lifecycleDriver(this.#registration(incarnationId, claim), () => readers)
+    this.#driver = this.#lifecycleDriver(this.#registration(incarnationId), () => readers)
     this.#partitions = this.#partitionTable()
     this.#ahead =
       options.publishers.length > 0
@@ -199,6 +203,7 @@ export class ClusterBroker implements Broker {
   }
 
   close({ controlled = true }: { readonly controlled?: boolean } = {}): Promise<void> {
+    this.#isOrderly = controlled
     if (controlled) this.#driver.beginControlledShutdown()
     else this.#driver.stop()
     return this.#closed.promise
@@ -242,7 +247,7 @@ export class ClusterBroker implements Broker {
     }
   }
 
-  #registration(incarnationId: string, claim: ShardParts['claim']): Registration {
+  #registration(incarnationId: string): Registration {
     const { id, clusterId, endPoints, rack = null, logDirs, isCaughtUp, replication } = this.#options
     return {
       brokerId: id,
@@ -252,11 +257,11 @@ export class ClusterBroker implements Broker {
       rack,
       logDirs,
       confirmsIsr: isCaughtUp !== undefined,
-      checkOrigin: (origin) => {
-        if (this.#following === undefined) this.#restoredAt = origin.restoredAt
-        if (this.#hasLostOrigin) throw metadataRestored(origin.restoredAt)
-        return claim?.(origin)
+      checkOrigin: (restoredAt) => {
+        if (this.#following === undefined) this.#restoredAt = restoredAt
+        if (this.#hasLostOrigin) throw metadataRestored(restoredAt)
       },
+      label: this.#disk,
       storage: replication && {
         claim: (given) => this.#records!.claimStorage(given),
         hasKeptLogs: () => this.#records!.replicas.keptLogs.list().length > 0,
@@ -416,6 +421,7 @@ export class ClusterBroker implements Broker {
       brokerEpoch: () => this.#driver.brokerEpoch,
       store: options.store,
       sendDirectories,
+      sessionTimeoutMs: options.sessionTimeoutMs,
       isServing: () => this.serving,
       onProposal: (partition) => this.#inSyncSets.submit(partition),
       onUrgentProposal: (partition) => this.#inSyncSets.expedite(partition),
@@ -454,7 +460,7 @@ export class ClusterBroker implements Broker {
     this.#suspensions?.close()
     await Promise.all([this.#closeFollowing(), this.#inSyncSets.close(), this.#shards?.close()])
     this.#confirmed?.close()
-    await this.#records?.close()
+    await Promise.all([this.#records?.close(this.#isOrderly), this.#disk?.stamper.close(this.#isOrderly)])
     this.#driver.stopped()
     if (this.#error !== undefined) this.#failed.resolve(this.#error)
     this.#closed.resolve()

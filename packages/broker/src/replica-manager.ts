@@ -37,7 +37,8 @@ import { isActive, isAway } from './isr/isr-proposal.ts'
 import type { PeerAddress } from './replication/peer-clients.ts'
 import { ReplicaFetchers } from './replication/replica-fetchers.ts'
 import { withIndexLogs } from './storage/index-logs.ts'
-import { type Claim, claimStorage, wasUsedBy } from './storage/ownership.ts'
+import { Stamper } from './stamps/stamper.ts'
+import { type Claim, type ClaimResult, claimStorage, stampStorage, wasUsedBy } from './storage/ownership.ts'
 
 /** What the replicas of a broker need from it. */
 export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions> {
@@ -61,6 +62,7 @@ export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions
   readonly onWriteWait: (ms: number) => void
   /** The broker must stop. */
   readonly onFailure: (error: Error) => void
+  readonly sessionTimeoutMs: number
   readonly retryBackoff: BackoffLimits
   readonly clock: Clock
   readonly random: Random
@@ -88,7 +90,7 @@ export class ReplicaManager {
   readonly #fetchers: ReplicaFetchers
   readonly #coordinators: Coordinators
   readonly #maintenance: Maintenance
-  #claim: Promise<unknown> | undefined
+  readonly #stamper: Stamper
   #maintaining: Promise<unknown> | undefined
 
   constructor(options: ReplicaManagerOptions) {
@@ -97,6 +99,7 @@ export class ReplicaManager {
     const maxBatchBytes = Math.min(largestBatchBytes, maxPayloadBytes(maxFrameBytes))
     const logger = limitProblems(options.logger, clock)
     const storage = withIndexLogs(options.storage)
+    this.#stamper = new Stamper({ ...options, logger }, (history) => stampStorage(options.storage, history))
     const buffer = new WriteBuffer(options.maxBufferedBytes)
     const memory = memoryBudget(options.memoryBudgetBytes)
     const work = new RecordWork(clock, memory.decompressed, options.maxDecompressedBytes)
@@ -138,7 +141,10 @@ export class ReplicaManager {
       buffer: (bytes) => buffer.add(bytes),
       isEligible: (id, epoch) => isActive(set.image, id) && set.image.brokers.get(id)?.brokerEpoch === epoch,
       isAway: (id) => isAway(set.image, id),
-      onWritten: () => failures.disk.written(),
+      onWritten: (usesReserve) => {
+        if (!usesReserve) failures.disk.written()
+        this.#stamper.changed()
+      },
       onDiskFull: (error) => failures.disk.refused(error),
       onDamage: (replica, error) => failures.repairs.begin(replica, error),
       onFailure,
@@ -267,14 +273,15 @@ export class ReplicaManager {
   }
 
   /** See {@link claimStorage}. */
-  claimStorage(claim: Claim): Promise<boolean> {
-    const { brokerId, storage, store, logger } = this.#options
+  claimStorage(claim: Claim): Promise<ClaimResult> {
+    const { brokerId, storage, store, random, logger } = this.#options
     const { aside } = this.failures
     // After the first registration the logs are in use, and the replicas see what the metadata does to them.
     const keep = async (): Promise<boolean> => !claim.isFirst || keepUnknownLogs(aside, store.image, brokerId)
-    const claimed = this.#confineDoubt(claim).then(() => claimStorage(storage, claim, keep, logger))
-    this.#claim = claimed
-    return claimed
+    return this.#stamper.claim(async () => {
+      await this.#confineDoubt(claim)
+      return claimStorage(storage, claim, { keep, stamper: this.#stamper, random, logger })
+    })
   }
 
   /** The broker began or ceased to serve clients. */
@@ -284,22 +291,22 @@ export class ReplicaManager {
   }
 
   /** Call it after the last publication. */
-  async close(): Promise<void> {
+  async close(isOrderly: boolean): Promise<void> {
     this.#closing.abort(new Error('the broker is stopping'))
     this.sessions.close()
     this.failures.close()
-    await Promise.allSettled([this.#claim, this.#maintaining])
+    await Promise.allSettled([this.#stamper.idle(), this.#maintaining])
     await this.#maintenance.idle()
     await this.#set.close()
-    await Promise.all([this.#fetchers.close(), this.#coordinators.close()])
+    await Promise.all([this.#fetchers.close(), this.#coordinators.close(), this.#stamper.close(isOrderly)])
   }
 
   /** Limits the storage's doubt to the replicas concerned, if it can. It precedes the claim, because a write would widen the doubt. */
-  async #confineDoubt({ isFirst, isRestored, registeredIncarnationId }: Claim): Promise<void> {
+  async #confineDoubt(claim: Claim): Promise<void> {
     const { brokerId, storage, store } = this.#options
     const { doubt } = storage
-    if (doubt?.logs === undefined || !isFirst || isRestored) return
-    if (!(await wasUsedBy(storage, registeredIncarnationId))) return
+    if (doubt?.logs === undefined || !claim.isFirst || claim.isRestored) return
+    if (!(await wasUsedBy(storage, claim))) return
     if (!(await raceSignal(doubtReplicas(store, brokerId, doubt.logs), this.#closing.signal))) return
     this.failures.held.discardedEnds = doubt.logs
     await doubt.clear().catch((error: unknown) => Promise.reject(storageFailed('*', error)))

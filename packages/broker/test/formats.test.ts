@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import type { BodyCodec } from '@quorate/transport'
+import { silentLogger } from '@quorate/base'
 import t from 'tap'
 import { memoryPartitionStorage } from '../src/index.ts'
 import {
@@ -10,6 +11,8 @@ import {
 } from '../src/partition/checkpoint.ts'
 import { noProducers } from '../src/partition/producer-states.ts'
 import { replicaFetchApi } from '../src/replication/replica-fetch-api.ts'
+import type { DiskHistory } from '../src/stamps/stamps.ts'
+import { decodeOwner } from '../src/storage/owner-record.ts'
 import { claimStorage } from '../src/storage/ownership.ts'
 
 /** The bytes of a released format. `REWRITE=1` may create a fixture, but a released one never changes. */
@@ -71,22 +74,26 @@ t.test(
   'the owner record keeps its bytes, and vouches only for a process that used the storage',
   async (t) => {
     const storage = memoryPartitionStorage()
-    const claim = (incarnationId: string, registeredIncarnationId?: string): Promise<boolean> =>
-      claimStorage(
-        storage,
-        {
-          clusterId: 'shop',
-          brokerId: 1,
-          incarnationId,
-          registeredIncarnationId,
-          isFirst: true,
-          isRestored: false,
-        },
-        async () => true,
-      )
+    const ports = {
+      keep: async () => true,
+      stamper: { checked: (found: DiskHistory) => found },
+      random: () => 0.5,
+      logger: silentLogger,
+    }
+    const claim = async (incarnationId: string, registeredIncarnationId?: string): Promise<boolean> => {
+      const known = { isFirst: true, isRestored: false, hadStorage: false, recorded: [] }
+      const process = { clusterId: 'shop', brokerId: 1, incarnationId, registeredIncarnationId, ...known }
+      return (await claimStorage(storage, process, ports)).isIntact
+    }
     t.same([await claim('a'), await claim('b', 'a')], [false, true])
-    const { checkpoint } = await storage.open('owner')
-    t.same(checkpoint, fixture('owner', checkpoint!))
+    const checkpoint = Buffer.from((await storage.open('owner')).checkpoint!)
+    t.same(checkpoint, fixture('stamped-owner', checkpoint))
+    const unstamped = Buffer.from(
+      readFileSync(new URL('fixtures/1/owner.hex', import.meta.url), 'utf8').trim(),
+      'hex',
+    )
+    t.same(checkpoint.subarray(0, unstamped.length), unstamped, 'it begins as that of release 0.13')
+    t.match(decodeOwner(unstamped), { incarnationIds: ['a', 'b'], history: undefined })
     t.equal(await claim('c', 'a'), true, 'b ended before it registered')
     t.same([await claim('d', 'elsewhere'), await claim('e', 'a')], [false, false])
   },

@@ -69,6 +69,8 @@ const needs: { readonly [Name in CommandName]: Needs<Name> } = {
   alterPartition: clusterAction,
   assignReplicasToDirectories: clusterAction,
   doubtReplicas: clusterAction,
+  stampDisk: clusterAction,
+  useShards: clusterAction,
   holdPartitions: clusterAction,
   reportLogEnds: clusterAction,
   reportBalancerCopies: clusterAction,

@@ -14,8 +14,10 @@ export {
   logComparison,
   uncleanEpochs,
 } from './state/comparison.ts'
+export { disksOf, type RecordedDisk, type StampedDisk } from './state/disks.ts'
+export { isUnwritten } from './state/unwritten.ts'
 export { emptyOf } from './state/emptiness.ts'
-export { isrConfirmation } from './state/isr-confirmation.ts'
+export { isrConfirmation, shardServing } from './state/isr-confirmation.ts'
 export { isBelowMinimum } from './state/minimum-isr.ts'
 export { balancerCopies } from './state/balancer-copies.ts'
 export {

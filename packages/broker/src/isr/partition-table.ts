@@ -34,6 +34,8 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
   readonly #options: PartitionTableOptions
   #image: Image<Controller> | undefined
   #size = 0
+  /** The first log directory at the last change. */
+  #directory: string | undefined
   /** Led partitions whose ISR lacks a replica, or that are recovering. */
   readonly #incomplete = new Map<string, PartitionName>()
   /** The part of `#incomplete` that changed since the last `takeChanged`. */
@@ -96,7 +98,11 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
 
   async publish(changes: LocalChanges, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     const turns = { clock: this.#options.clock, signal }
-    this.#size = await (changes.reset ? this.#begin(changes.image, turns) : this.#follow(changes, turns))
+    // A shard server's disk gets another id if a clone has overtaken it while it ran.
+    const [directory] = this.#options.logDirs
+    const scans = changes.reset || directory !== this.#directory
+    this.#size = await (scans ? this.#begin(changes.image, turns) : this.#follow(changes, turns))
+    this.#directory = directory
     this.#image = changes.image
   }
 

@@ -25,7 +25,7 @@ export interface LogContext {
   /** Counts bytes that begin to wait for the disk, or (negative) have stopped waiting. */
   readonly buffer: (bytes: number) => void
   /** Records were written. */
-  readonly onWritten: () => void
+  readonly onWritten: (usesReserve: boolean) => void
   /** A change wrote nothing because the disk is full, or the process lacks file descriptors or memory. */
   readonly onDiskFull: (error: Error) => void
   /** The storage has failed as a whole. The log takes no more changes. */
@@ -331,7 +331,7 @@ export class ReplicaLog {
       this.#context.buffer(-bytes)
     }
     this.endOffset = log.endOffset
-    if (!usesReserve) this.#context.onWritten()
+    this.#context.onWritten(usesReserve)
     this.#checkpointCredit += bytes
     this.#unsavedBytes += bytes
     if (this.#unsavedBytes < checkpointEveryBytes) return

@@ -9,6 +9,7 @@ import type { IsrCandidate } from '../isr/is-caught-up.ts'
 import { isActive } from '../isr/isr-proposal.ts'
 import { Serial } from '../serial.ts'
 import type { CallbackWatch } from './callback-watch.ts'
+import type { FirstWrites } from './first-writes.ts'
 import { FollowerLink, type LinkPorts, type ShardFollower } from './follower-link.ts'
 import { encodeToken } from './token.ts'
 
@@ -27,6 +28,9 @@ export interface LeaderPorts extends LinkPorts {
   readonly store: Pick<ControllerChannel, 'attempt' | 'image'>
   readonly isServing: () => boolean
   readonly callbacks: CallbackWatch
+  readonly firstWrites: FirstWrites
+  /** Called after each callback that may have changed a replica. */
+  readonly onChange: () => void
   /** Limits repeats across all shards, whose requests to the controller fail together. */
   readonly requestLogger: Logger
   /** Lets another replica lead. */
@@ -56,6 +60,7 @@ export class ShardLeader {
   #waiting = 0
   #sequence = 0
   #isClosed = false
+  #hasWritten = false
 
   constructor(ports: LeaderPorts, partition: LocalPartition, lock: Serial, image: ControllerImage) {
     this.#ports = ports
@@ -102,12 +107,14 @@ export class ShardLeader {
   write<Result>({ apply, send, signal }: ShardWrite<Result>): Promise<Result> {
     const replicate = async (): Promise<Result> => {
       const result = await this.#ports.callbacks.run(this.#partition, 'write', apply)
+      this.#ports.onChange()
       const links = [...this.#links.values()]
       const hasFailed = await Promise.all(links.map((link) => link.send((to) => send(to, result))))
       this.#dispenseWith(links.filter((_, index) => hasFailed[index]))
       return result
     }
     return this.#inOrder(async () => {
+      if (!this.#hasWritten) await this.#announceFirstWrite()
       const result = await this.#locked(replicate, signal)
       await this.#untilEqual().catch((cause: unknown) => {
         const message = `the write may or may not survive, because ${errorMessage(cause)}`
@@ -151,6 +158,21 @@ export class ShardLeader {
       this.#assertAvailable()
       return task()
     })
+  }
+
+  /** The ISR must have created its replicas first. Otherwise a crash could leave a shard that counts as written on no disk. */
+  async #announceFirstWrite(): Promise<void> {
+    const { firstWrites } = this.#ports
+    if (firstWrites.isDue(this.#partition)) {
+      await this.#untilEqual()
+      await firstWrites.announce(this.#partition).catch((cause: unknown) => {
+        throw this.#error(
+          'BROKER_NOT_LEADER',
+          `needs the controller for its first write: ${errorMessage(cause)}`,
+        )
+      })
+    }
+    this.#hasWritten = true
   }
 
   async #untilEqual(): Promise<void> {

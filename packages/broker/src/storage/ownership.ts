@@ -1,98 +1,156 @@
-import { errorCode, type Logger, silentLogger } from '@quorate/base'
-import { array, int16, int32, string, struct } from '@quorate/kafka-protocol/internal'
+import { errorCode, type Logger, type Random } from '@quorate/base'
+import { randomId } from '@quorate/base/internal'
+import type { StampedDisk } from '@quorate/controller/internal'
 import { BrokerError, isDamage, storageFailed } from '../errors.ts'
+import type { Stamper } from '../stamps/stamper.ts'
+import { type DiskHistory, isOutdated, type StampingProcess, stampOf, withProcess } from '../stamps/stamps.ts'
+import { decodeOwner, encodeOwner, type Owner } from './owner-record.ts'
 import type { PartitionLog, PartitionStorage } from './partition-log.ts'
 
 /** The log whose checkpoint names the owner of the storage. No partition has this name. */
 const ownerLogName = 'owner'
 
+/** The id of a storage from before stamps. */
+const firstStorageId = 'first'
+
 /** A broker process that is about to register. */
-export interface Claim {
+export interface Claim extends StampingProcess {
   readonly clusterId: string
   readonly brokerId: number
-  readonly incarnationId: string
-  /** The process that the controller has registered for this broker, if any. */
-  readonly registeredIncarnationId: string | undefined
   /** This process has not registered before. */
   readonly isFirst: boolean
   /** The metadata was restored or recovered after that registration. */
   readonly isRestored: boolean
+  /** The registered process had partition storage. */
+  readonly hadStorage: boolean
+}
+
+/** What a claim has found. */
+export interface ClaimResult {
+  /** Whether the storage holds everything that the registered process acknowledged. */
+  readonly isIntact: boolean
+  /** For the registration; absent if the stamp could not be stored. */
+  readonly disk: StampedDisk | undefined
+  readonly history: DiskHistory | undefined
+}
+
+/** What a claim needs beside the storage. */
+export interface ClaimPorts {
+  /** Called before the claim is recorded, unless the metadata continues the history that the storage has seen. */
+  readonly keep: KeepUnknownLogs
+  readonly stamper: Pick<Stamper, 'checked'>
+  readonly random: Random
+  readonly logger: Logger
 }
 
 /** Keeps the logs that the metadata does not know. Resolves with whether that is durable. */
 type KeepUnknownLogs = () => Promise<boolean>
 
-const dialect = { version: 1, isFlexible: false }
-const format = struct({
-  version: int16.default(dialect.version),
-  clusterId: string,
-  brokerId: int32,
-  incarnationIds: array(string),
-})
-
 /**
  * Records in the storage which process uses it, before that process registers.
  *
  * Every acknowledged write is durable, so storage that the registered process used has lost nothing, however that process ended.
- * Any other storage (new, wiped, or a copy from an earlier start) makes the restart unclean, and so does one that is still
- * in doubt.
+ * Any other storage (new, wiped, or an older copy) makes the restart unclean, and so does one that is still in doubt.
  *
- * @param keep - called before the claim is recorded, unless the metadata continues the history that the storage has seen
- * @returns whether the storage holds everything that the registered process acknowledged
  * @throws BROKER_STORAGE_MISMATCH, BROKER_STORAGE_FAILED
  */
-export async function claimStorage(
+export function claimStorage(
   storage: PartitionStorage,
   claim: Claim,
-  keep: KeepUnknownLogs,
-  logger: Logger = silentLogger,
-): Promise<boolean> {
+  ports: ClaimPorts,
+): Promise<ClaimResult> {
+  return withOwner(storage, async (log, owner) => {
+    const { clusterId, brokerId } = claim
+    if (owner !== undefined && (owner.clusterId !== clusterId || owner.brokerId !== brokerId))
+      throw new BrokerError(
+        'BROKER_STORAGE_MISMATCH',
+        `the partition storage belongs to broker ${owner.brokerId} of cluster ${owner.clusterId}, not to broker ${brokerId} of cluster ${clusterId}; use this broker's own storage, or an empty one`,
+        { brokerId: owner.brokerId, clusterId: owner.clusterId },
+      )
+    const isNew = owner === undefined && claim.isFirst && (await storage.names()).length === 1
+    if (isNew && claim.hadStorage)
+      ports.logger.warn(
+        {},
+        'the partition storage is new, although this broker has run before; its replicas lead only after they have caught up, or by an unclean election. If its volume is not mounted, stop the broker and mount it',
+      )
+    const found = isNew ? { id: randomId(ports.random), isCopy: false, stamps: [] } : historyOf(owner, claim)
+    const checked = ports.stamper.checked(found, claim)
+    const history = withProcess(checked, claim, !isNew)
+    const registered = claim.registeredIncarnationId
+    const isKnown =
+      checked === found && registered !== undefined && owner?.incarnationIds.includes(registered) === true
+    const doubt = claim.isFirst ? storage.doubt : undefined
+    const isIntact = isKnown && doubt === undefined
+    const previousId = claim.recorded.at(-1)?.id ?? firstStorageId
+    // After a restore, the logs are compared whatever they are.
+    const isReplacement = !isKnown && claim.hadStorage && !claim.isRestored && history.id !== previousId
+    const disk = { ...stampOf(history), ...(isReplacement && { replaces: previousId }) }
+    const unstamped = { disk: isReplacement ? disk : undefined, history: undefined }
+    if (!((isKnown && !claim.isRestored) || (await ports.keep()))) return { ...unstamped, isIntact: false }
+    // The registered id stays, in case this process ends before it has registered.
+    const incarnationIds = isIntact ? [registered, claim.incarnationId] : [claim.incarnationId]
+    try {
+      await log.write({ checkpoint: encodeOwner({ clusterId, brokerId, incarnationIds, history }) })
+      await doubt?.clear()
+    } catch (error) {
+      // A broker with a full disk must start, so that records can be deleted. Its next restart counts as unclean.
+      if (errorCode(error) !== 'LOG_DISK_FULL') throw error
+      return { ...unstamped, isIntact, history }
+    }
+    return { isIntact, disk, history }
+  })
+}
+
+/** Stores a later stamp of the process that has claimed the storage. @throws BROKER_STORAGE_FAILED */
+export function stampStorage(storage: PartitionStorage, history: DiskHistory): Promise<void> {
+  return withOwner(storage, async (log, owner) => {
+    if (owner === undefined) throw new Error('the record of its owner is missing')
+    await log.write({ checkpoint: encodeOwner({ ...owner, history }) })
+  })
+}
+
+/** Whether a process has used the storage, so that it holds what that process wrote. @throws BROKER_STORAGE_FAILED */
+export function wasUsedBy(storage: PartitionStorage, process: StampingProcess): Promise<boolean> {
+  return withOwner(storage, async (_log, owner) => {
+    const isUsed = owner?.incarnationIds.some((id) => id === process.registeredIncarnationId) === true
+    return isUsed && !isOutdated(historyOf(owner, process), process)
+  })
+}
+
+/** The stamps of a storage that is not new. */
+function historyOf(
+  owner: Owner | undefined,
+  { recorded, registeredIncarnationId }: StampingProcess,
+): DiskHistory {
+  if (owner?.history !== undefined) return owner.history
+  const last = recorded.at(-1)
+  // The record was damaged, or release 0.13 has run since the last stamp, and has dropped the stamps.
+  const hasLostStamps =
+    owner === undefined ||
+    (last?.incarnationId !== registeredIncarnationId &&
+      owner.incarnationIds.some((id) => id === registeredIncarnationId))
+  if (last === undefined || !hasLostStamps) return { id: firstStorageId, isCopy: false, stamps: [] }
+  return {
+    id: last.id,
+    isCopy: last.isCopy,
+    stamps: [{ incarnationId: last.incarnationId, count: last.count }],
+  }
+}
+
+async function withOwner<Result>(
+  storage: PartitionStorage,
+  use: (log: PartitionLog, owner: Owner | undefined) => Promise<Result>,
+): Promise<Result> {
   try {
     const log = await openOwner(storage)
     try {
-      const { registeredIncarnationId, isFirst } = claim
-      if (
-        log.checkpoint === undefined &&
-        registeredIncarnationId !== undefined &&
-        isFirst &&
-        (await storage.names()).length === 1
-      )
-        logger.warn(
-          {},
-          'the partition storage is new, although this broker has run before; records that no other replica has are lost. If its volume is not mounted, stop the broker and mount it',
-        )
-      return await recordClaim(log, claim, keep, isFirst ? storage.doubt : undefined)
+      return await use(log, log.checkpoint && decodeOwner(log.checkpoint))
     } finally {
       await log.close()
     }
   } catch (error) {
     throw error instanceof BrokerError ? error : storageFailed(ownerLogName, error)
   }
-}
-
-/** Whether a process has used the storage, so that it holds what that process wrote. @throws BROKER_STORAGE_FAILED */
-export async function wasUsedBy(
-  storage: PartitionStorage,
-  incarnationId: string | undefined,
-): Promise<boolean> {
-  try {
-    const log = await openOwner(storage)
-    try {
-      return ownerOf(log)?.incarnationIds.some((id) => id === incarnationId) === true
-    } finally {
-      await log.close()
-    }
-  } catch (error) {
-    throw storageFailed(ownerLogName, error)
-  }
-}
-
-function ownerOf({ checkpoint }: PartitionLog): ReturnType<typeof format.decode> | undefined {
-  const owner = checkpoint && format.decode(checkpoint, dialect)
-  if (owner === undefined || owner.version === dialect.version) return owner
-  throw new Error(
-    `the storage has version ${owner.version}, but this release reads version ${dialect.version}`,
-  )
 }
 
 /** A damaged owner record is replaced. The restart is then unclean, and no unknown log is deleted. */
@@ -104,34 +162,4 @@ async function openOwner(storage: PartitionStorage): Promise<PartitionLog> {
     await storage.delete(ownerLogName)
     return storage.open(ownerLogName)
   }
-}
-
-async function recordClaim(
-  log: PartitionLog,
-  claim: Claim,
-  keep: KeepUnknownLogs,
-  doubt: PartitionStorage['doubt'],
-): Promise<boolean> {
-  const { clusterId, brokerId, incarnationId, registeredIncarnationId: registered } = claim
-  const owner = ownerOf(log)
-  if (owner !== undefined && (owner.clusterId !== clusterId || owner.brokerId !== brokerId))
-    throw new BrokerError(
-      'BROKER_STORAGE_MISMATCH',
-      `the partition storage belongs to broker ${owner.brokerId} of cluster ${owner.clusterId}, not to broker ${brokerId} of cluster ${clusterId}; use this broker's own storage, or an empty one`,
-      { brokerId: owner.brokerId, clusterId: owner.clusterId },
-    )
-  const isKnown = registered !== undefined && owner?.incarnationIds.includes(registered) === true
-  const isIntact = isKnown && doubt === undefined
-  const isRecorded = (isKnown && !claim.isRestored) || (await keep())
-  if (!isRecorded) return false
-  // The registered id stays, in case this process ends before it has registered.
-  const incarnationIds = isIntact ? [registered, incarnationId] : [incarnationId]
-  try {
-    await log.write({ checkpoint: format.encode({ clusterId, brokerId, incarnationIds }, dialect) })
-    await doubt?.clear()
-  } catch (error) {
-    // A broker with a full disk must start, so that records can be deleted. Its next restart counts as unclean.
-    if (errorCode(error) !== 'LOG_DISK_FULL') throw error
-  }
-  return isIntact
 }

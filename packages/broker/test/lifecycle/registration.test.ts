@@ -9,7 +9,7 @@ t.test('a broker names its last registration, though its node has read only olde
   const asked: object[] = []
   const image = (): object => ({
     clusterId: 'shop',
-    brokers: new Map([[1, { brokerEpoch, logDirs: ['directory'] }]]),
+    brokers: new Map([[1, { brokerEpoch, logDirs: ['directory'], features: [] }]]),
   })
   const store = {
     async *changes() {
@@ -59,7 +59,7 @@ async function stepsOf({
       ? { replicas: [{ topicId: 'a', partitionId: 0 }], next: 'a' }
       : { replicas: [{ topicId: 'b', partitionId: 0 }] }
   const brokers = new Map([[1, { brokerEpoch: 20, logDirs: ['directory'] }]])
-  const image = { clusterId: 'shop', brokers, partitions: { rows: { replicasOn } } }
+  const image = { clusterId: 'shop', brokers, configs: new Map(), partitions: { rows: { replicasOn } } }
   const stop = new AbortController()
   const store = {
     image,
@@ -82,11 +82,11 @@ async function stepsOf({
     hasKeptLogs: () => hasKeptLogs,
     async claim() {
       steps.push('claim')
-      return isIntact
+      return { isIntact, disk: undefined, history: undefined }
     },
   }
   const identity = { brokerId: 1, clusterId, incarnationId: 'next', listeners: [], rack: null, logDirs }
-  const registration = { ...identity, storage, checkOrigin: () => slowly('check') }
+  const registration = { ...identity, storage, label: { claim: () => slowly('check').then(() => undefined) } }
   await register(store, registration, { isFirst: true, signal: stop.signal }).catch((error: Error) =>
     steps.push(error.message),
   )

@@ -1,7 +1,7 @@
 import type { Cluster } from './cluster.ts'
 import type { ConfigsImage } from './configs.ts'
 
-/** The resource type of the rows of the balancer and of early fencings in `configs`. Kafka has no such type, so the config operations refuse it. */
+/** The resource type of the rows of the balancer, of early fencings, of disks and of unwritten shards in `configs`. Kafka has no such type, so the config operations refuse it. */
 export const balancerResource = 110
 
 type Writable = Pick<Cluster, 'configs'>

@@ -2,8 +2,8 @@ import { type Row, table } from '@quorate/store/core'
 import { z } from 'zod'
 
 /**
- * The replicas on brokers with `isCaughtUp` that have not been in the ISR since they were added or lost their data. KRaft has no
- * such record.
+ * The replicas that have not been in the ISR since their disk was replaced, or, on a broker with `isCaughtUp`, since they were added or
+ * lost their data. KRaft has no such record.
  */
 export const emptyReplicas = table(
   104,
@@ -12,7 +12,7 @@ export const emptyReplicas = table(
     partitionId: z.int(),
     /** The row holds only at this epoch. Release 0.10 may have changed the partition without it. */
     partitionEpoch: z.int(),
-    /** `directory` is the missing log directory that has the replica's data, if there is one. */
+    /** `directory` is the missing log directory, or Kafka storage, that has the replica's data, if there is one. */
     replicas: z.array(z.object({ brokerId: z.int(), directory: z.string().optional() })),
   },
   { key: ['topicId', 'partitionId'] },

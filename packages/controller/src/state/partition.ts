@@ -34,7 +34,7 @@ export const partitionFields = {
   addingReplicas: brokerIds.default([]),
   /** Replicas outside the ISR that have every committed record (KIP-966). */
   eligibleLeaderReplicas: brokerIds.default([]),
-  /** The last leader, if no replica is known to have every committed record. */
+  /** The last leader of a partition without one, and then the replicas whose missing disk has every committed record. */
   lastKnownElr: brokerIds.default([]),
   /** 1 while the leader recovers from an unclean election. */
   leaderRecoveryState: z.int().default(0),

@@ -10,6 +10,7 @@ import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
 import { zeroUuid } from '@quorate/kafka-protocol/internal'
 import { CreatePartitions, CreateTopics, DeleteTopics } from '@quorate/kafka-protocol/messages'
 import { warnOfIgnoredConfigs } from '../cluster/config-warnings.ts'
+import { isInternal } from '../cluster/internal-topics.ts'
 import { codeOf, type Failure, failure, isFailure, statusOf, throttleTimeOf } from '../failure.ts'
 import { type Call, serve, type Services } from './handler.ts'
 
@@ -88,7 +89,7 @@ export const createPartitions = serve(CreatePartitions, async ({ topics, validat
   const results = await services.controller.forwardEach(
     call,
     topics,
-    ({ name }) => call.access.denial('alter', 'topic', name),
+    ({ name }) => call.access.denial('alter', 'topic', name) ?? fixedSize(name),
     async (execute, accepted) => (await execute.createPartitions({ topics: accepted, validateOnly })).topics,
   )
   return {
@@ -96,6 +97,11 @@ export const createPartitions = serve(CreatePartitions, async ({ topics, validat
     results: Array.from(results, (result, index) => ({ name: topics[index]!.name, ...statusOf(result) })),
   }
 })
+
+function fixedSize(name: string): Failure | undefined {
+  if (!isInternal(name)) return undefined
+  return failure('INVALID_REQUEST', `${name} cannot grow: the coordinators would lose their state`)
+}
 
 interface Deletion {
   readonly name: string | null

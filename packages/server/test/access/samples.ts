@@ -75,6 +75,8 @@ export const inputs: {
   alterPartition: { ...broker, topics: [] },
   assignReplicasToDirectories: { ...broker, directories: [] },
   holdPartitions: { restoredAt: null, partitions: [] },
+  stampDisk: { ...broker, disk: { id: 'd', count: 1, isCopy: false } },
+  useShards: { shards: [] },
   doubtReplicas: { ...broker, partitions: [] },
   reportLogEnds: { ...broker, logs: [] },
   adoptTopic: { topicId: 'K0nhSs5RSLy39-FQstbAow', name: 'adopted' },

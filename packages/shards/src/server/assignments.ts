@@ -74,7 +74,7 @@ export class Assignments implements DeltaPublisher {
     const code: ShardErrorCode = 'SHARD_REPLICAS_MISSING'
     this.#logger.warn(
       { code, count: lost.length },
-      `list() lacks ${lost.length} of this server's replicas, such as ${keyOf(lost[0]!)}, so they count as lost; a shard that every server lacks starts empty`,
+      `list() lacks ${lost.length} of this server's replicas, such as ${keyOf(lost[0]!)}, so they count as lost; a written shard that every server lacks waits for an unclean election`,
     )
     for (let from = 0; from < lost.length; from += lossesInBatch) {
       const batch = lost.slice(from, from + lossesInBatch)

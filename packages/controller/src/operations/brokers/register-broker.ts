@@ -7,6 +7,7 @@ import { isActive } from '../../state/activity.ts'
 import { addressOfEndPoint } from '../../state/address.ts'
 import { type Broker, endPoint, supportedFeature } from '../../state/brokers.ts'
 import { comparisonLevel } from '../../state/comparison.ts'
+import { recordDisk, stampedDisk } from '../../state/disks.ts'
 import { heartbeats } from '../../state/heartbeats.ts'
 import { goOn, sweep } from './sweep.ts'
 
@@ -24,6 +25,8 @@ const request = {
   previousBrokerEpoch: z.int().default(-1),
   /** The broker holds the locks of its log directories, so a previous process that used one of them has ended. */
   hasLockedLogDirs: z.boolean().default(false),
+  /** The stamp that this process has stored on its disk. */
+  disk: stampedDisk.optional(),
 }
 
 /**
@@ -39,7 +42,7 @@ const request = {
 export const registerBroker = ({ sessionTimeoutMs, partitionsInTurn }: Settings) =>
   command({ ...cluster, heartbeats }, request, (tx, broker, at) => {
     const { brokerId, incarnationId, clusterId, listeners, previousBrokerEpoch, ...more } = broker
-    const { hasLockedLogDirs, ...rest } = more
+    const { hasLockedLogDirs, disk, ...rest } = more
     const isSwept = tx.sweeps.get(brokerId) !== undefined
     if (goOn(tx, brokerId, partitionsInTurn)) return again
     const old = tx.brokers.get(brokerId)
@@ -81,6 +84,7 @@ export const registerBroker = ({ sessionTimeoutMs, partitionsInTurn }: Settings)
       fenced: isSame ? old.fenced : !goesOn,
       inControlledShutdown: isSame && old.inControlledShutdown,
     })
+    if (disk !== undefined) recordDisk(tx, tx.brokers.get(brokerId)!, disk)
     tx.heartbeats.set(brokerId, {
       // A registration without any heartbeat can be replaced immediately.
       atMs: goesOn ? at.up : isSame && heard ? heard.atMs : -Infinity,

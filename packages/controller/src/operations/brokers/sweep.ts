@@ -1,7 +1,7 @@
 import type { Cluster } from '../../state/cluster.ts'
 import type { Heard } from '../../state/heartbeats.ts'
 import { changePartition, completeReassignment } from '../partitions/change-partition.ts'
-import { emptyOf, hasOwnData } from '../../state/emptiness.ts'
+import { emptyOf, mayHaveOtherDisk } from '../../state/emptiness.ts'
 import type { PartitionTarget } from '../partitions/partition-change.ts'
 import type { Partition, PartitionKey } from '../../state/partition.ts'
 import { beforeAll, type PartitionSlice } from '../../state/packed/partition-rows.ts'
@@ -101,13 +101,13 @@ function targetWithout(
   return cause === 'lost' ? { ...target, lostReplica: brokerId } : target
 }
 
-/** A replica that cannot be elected still matters if it is, or was, the only one with an application's data. */
+/** A replica that cannot be elected still matters if it is, or was, the only one with data. */
 function targetOfOutsider(
   tx: Cluster,
   partition: Partition,
   { brokerId, cause }: Pick<Sweep, 'brokerId' | 'cause'>,
   { election }: TopicRules,
 ): PartitionTarget | undefined {
-  if (cause === 'lost' && hasOwnData(tx, brokerId)) return { election, lostReplica: brokerId }
+  if (cause === 'lost' && mayHaveOtherDisk(tx, brokerId)) return { election, lostReplica: brokerId }
   return cause === 'gone' && emptyOf(tx, partition).length > 0 ? { election } : undefined
 }

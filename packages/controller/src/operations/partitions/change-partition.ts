@@ -1,7 +1,7 @@
 import type { Cluster } from '../../state/cluster.ts'
 import { completeReplicas, isInDoubt, uncleanEpochs } from '../../state/comparison.ts'
 import type { Partition } from '../../state/partition.ts'
-import { emptyAt, emptyOf, hasOwnData, storeEmpty, writeChange } from '../../state/emptiness.ts'
+import { emptinessOf, emptyAt, emptyOf, storeEmpty, writeChange } from '../../state/emptiness.ts'
 import { partitionChange, type PartitionRules, type PartitionTarget } from './partition-change.ts'
 import { isReassigning } from '../../state/reassigning.ts'
 
@@ -18,10 +18,8 @@ export function changePartition(
 ): boolean {
   const empty = emptyAt(tx, before, target)
   const isTracked = empty.length > 0 || emptyOf(tx, before).length > 0
-  const emptyIds = isTracked
-    ? empty.map(({ brokerId }) => brokerId).filter((id) => hasOwnData(tx, id))
-    : undefined
-  const change = partitionChange(before, target, rules, emptyIds)
+  const emptiness = isTracked ? emptinessOf(tx, before, target, empty) : undefined
+  const change = partitionChange(before, target, rules, emptiness)
   if (change !== undefined) tx.PartitionChange(change)
   if (isTracked) storeEmpty(tx, [before.topicId, before.partitionId], empty)
   if (change === undefined) return false

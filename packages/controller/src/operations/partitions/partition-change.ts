@@ -1,5 +1,6 @@
 import type { NewRow } from '@quorate/store'
 import { isInDoubt } from '../../state/comparison.ts'
+import type { Emptiness } from '../../state/emptiness.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 import type { PartitionChange } from '../../state/partitions.ts'
@@ -48,14 +49,14 @@ export type Change = NewRow<typeof PartitionChange.fields>
  *
  * Any change also completes a reassignment whose new replicas are in the ISR.
  *
- * @param empty - the replicas that have none of an application's data, or an unknown part of it
+ * @param emptiness - absent if no replica is or was empty
  * @returns undefined if nothing changes
  */
 export function partitionChange(
   before: Partition,
   target: PartitionTarget,
   rules: PartitionRules,
-  empty?: readonly number[],
+  emptiness?: Emptiness,
 ): Change | undefined {
   const wanted = target.isr ?? before.isr
   const present = wanted.filter((id) => !isAbsent(before, id, rules))
@@ -68,16 +69,11 @@ export function partitionChange(
     },
     present,
   )
-  const eligible = eligibleLeaders(before, assignment, target.lostReplica, rules)
+  const eligible = eligibleLeaders(before, assignment, target.lostReplica, rules, emptiness?.returned)
   const { election = 'online' } = target
   const usual = elect(before, assignment, eligible, election, rules)
-  const { leader, isUnclean } = empty?.includes(usual.leader)
-    ? (insteadOfEmpty(
-        before,
-        assignment.replicas.filter((id) => !empty.includes(id)),
-        election,
-        rules,
-      ) ?? usual)
+  const { leader, isUnclean } = emptiness?.empty.includes(usual.leader)
+    ? (insteadOfEmpty(before, assignment, emptiness, election, rules) ?? usual)
     : usual
   const kept = keptIsr(before, assignment, target.lostReplica, rules)
   // A leader elected from outside the ISR becomes its only member.
@@ -92,6 +88,11 @@ export function partitionChange(
   // Under a leader, a replica in doubt catches up like any other.
   const staysEligible = (id: number): boolean =>
     !isr.includes(id) && (leader === -1 || !isInDoubt(before, id))
+  const mayCommit = isUnclean || isr.length >= rules.minInsyncReplicas
+  const known =
+    rules.hasEligibleLeaders || isr.length === 0 ? lastKnown(before, leader, rules) : before.lastKnownElr
+  const awaited =
+    emptiness && rules.hasEligibleLeaders && !mayCommit ? completeOnMissingDisks(before, emptiness) : []
   return changed(before, {
     // Start a new leader epoch, so that a removed replica stops following this leader.
     leader: leader === before.leader && !isRemoved ? undefined : leader,
@@ -100,10 +101,11 @@ export function partitionChange(
     removingReplicas: assignment.removingReplicas,
     addingReplicas: assignment.addingReplicas,
     // The election may have made the ISR large enough to commit records that the other replicas lack.
-    eligibleLeaderReplicas:
-      isUnclean || isr.length >= rules.minInsyncReplicas ? [] : eligible.filter(staysEligible),
+    eligibleLeaderReplicas: mayCommit ? [] : eligible.filter(staysEligible),
     lastKnownElr:
-      rules.hasEligibleLeaders || isr.length === 0 ? lastKnown(before, leader, rules) : before.lastKnownElr,
+      awaited.length === 0
+        ? known
+        : [...new Set([...known, ...awaited.filter((id) => assignment.replicas.includes(id))])],
     leaderRecoveryState: isUnclean ? 1 : (target.leaderRecoveryState ?? before.leaderRecoveryState),
     directories:
       isUnclean && isInDoubt(before, leader)
@@ -158,13 +160,15 @@ function eligibleLeaders(
   { isr, replicas }: Assignment,
   lostReplica: number | undefined,
   rules: PartitionRules,
+  returned: number | undefined,
 ): readonly number[] {
   if (!rules.hasEligibleLeaders || isr.length >= rules.minInsyncReplicas) return []
-  const known = new Set([...before.eligibleLeaderReplicas, ...before.isr])
+  const complete = before.lastKnownElr.filter((id) => id === returned)
+  const known = new Set([...before.eligibleLeaderReplicas, ...before.isr, ...complete])
   const isEligible = (id: number): boolean =>
     replicas.includes(id) &&
     !isr.includes(id) &&
-    id !== lostReplica &&
+    (id !== lostReplica || complete.includes(id)) &&
     (rules.isRegistered(id) || !isCompared(replicas, id, rules)) &&
     replicaDirectory(before, id) !== OfflineDirectory.damaged
   return [...known].filter(isEligible).toSorted((a, b) => a - b)
@@ -201,11 +205,16 @@ function elect(
 /** The replicas that have data would copy an empty leader. @returns undefined if it leads nevertheless */
 function insteadOfEmpty(
   before: Partition,
-  withData: readonly number[],
+  { replicas }: Assignment,
+  { empty, copies, mayHaveData }: Emptiness,
   election: Election,
   rules: PartitionRules,
 ): Elected | undefined {
-  if (!withData.some(rules.isRegistered)) return undefined
+  // In the order of how much they are likely to have.
+  const withData = [...before.lastKnownElr.filter((id) => replicas.includes(id)), ...replicas]
+    .filter((id) => !empty.includes(id))
+    .concat(copies)
+  if (!mayHaveData && !withData.some(rules.isRegistered)) return undefined
   if (election !== 'unclean' && rules.comparesLogs) return { leader: -1, isUnclean: false }
   const leader = withData.find((id) => rules.canLead(id, replicaDirectory(before, id)))
   return leader === undefined ? undefined : { leader, isUnclean: true }
@@ -228,6 +237,14 @@ function keptIsr(
   const hasLost = (id: number): boolean =>
     id === lostReplica || !rules.isRegistered(id) || replicaDirectory(before, id) === OfflineDirectory.damaged
   return before.isr.filter((id) => !(hasLost(id) && isCompared(replicas, id, rules)))
+}
+
+/** The replicas whose missing disk has every committed record, as long as the ISR is too small to commit more. */
+function completeOnMissingDisks(
+  { lastKnownElr, eligibleLeaderReplicas, isr }: Partition,
+  { missing }: Emptiness,
+): number[] {
+  return missing.filter((id) => [lastKnownElr, eligibleLeaderReplicas, isr].some((ids) => ids.includes(id)))
 }
 
 /** The last leader of a leaderless partition; empty while it has a leader. */

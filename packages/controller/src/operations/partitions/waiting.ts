@@ -2,9 +2,10 @@ import { isActive } from '../../state/activity.ts'
 import { addedReplicas } from '../../state/added-replicas.ts'
 import type { ClusterView } from '../../state/cluster.ts'
 import { completeReplicas, doubtedReplicas, isInDoubt, lacksCompleteReplica } from '../../state/comparison.ts'
+import { currentDisk } from '../../state/disks.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
-import { emptyOf, hasOwnData } from '../../state/emptiness.ts'
+import { awaitedDisks, emptyOf, hasOwnData } from '../../state/emptiness.ts'
 import { isCompared, type PartitionRules } from './partition-change.ts'
 import { areUnfinished, hasOnlyUnfinishedCopies } from './unfinished-copies.ts'
 import { rulesByTopic } from './rules.ts'
@@ -21,7 +22,7 @@ export interface Waiting {
 export function comparedReplicas(view: ClusterView, partition: Partition): number[] {
   const { topicId, replicas, lastKnownElr } = partition
   const rules = rulesByTopic(view)(topicId)
-  if (hasOnlyUnfinishedCopies(partition, rules)) return []
+  if (hasOnlyUnfinishedCopies(partition, rules) || awaitedDisks(view, partition).length > 0) return []
   const registered = replicas.filter(rules.isRegistered)
   if (lacksCompleteReplica(partition) && isCompared(replicas, lastKnownElr[0]!, rules)) return registered
   const doubted = doubtedReplicas(partition)
@@ -48,6 +49,8 @@ export function waitingOf(view: ClusterView, partition: Partition): Waiting {
       `, because the registered brokers have only unfinished copies; ${start}, or ${electUncleanly}`,
     )
   }
+  const disks = awaitedDisks(view, partition)
+  if (disks.length > 0) return waitingForDisks(view, disks)
   if (partition.replicas.some((id) => hasOwnData(view, id))) return waitingForData(view, partition, rules)
   const compared = comparedReplicas(view, partition)
   if (compared.length > 0) return comparing(view, partition, compared, rules)
@@ -82,6 +85,20 @@ export function suspensionOf(view: ClusterView, partition: Partition, brokerId: 
   return isSuspended
     ? `broker ${brokerId} has suspended its replica: repair it, and have the application resume it`
     : undefined
+}
+
+function waitingForDisks(view: ClusterView, brokers: readonly number[]): Waiting {
+  const diskOf = (id: number): string => {
+    const disk =
+      currentDisk(view, view.brokers.get(id))?.isCopy === true ? 'an older copy of its disk' : 'another disk'
+    return `broker ${id} has started on ${disk}`
+  }
+  const whom = brokers.length === 1 ? 'it' : 'one of them'
+  const otherwise = `run ${uncleanElection}, or call electLeaders with election 'unclean', which loses the records that only such a disk has`
+  return waitFor(
+    brokers,
+    `: ${brokers.map(diskOf).join(', and ')}; start ${whom} on the disk that it last had in sync, or ${otherwise}`,
+  )
 }
 
 /** The same as {@link waitingOf}, for an application's data. */

@@ -1,6 +1,7 @@
 import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../../state/cluster.ts'
+import { writeChange } from '../../state/emptiness.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 import { assignReplica } from '../partitions/assign-replicas-to-directories.ts'
@@ -53,6 +54,6 @@ export function moveReplica(
   const directories = replicas.map((id, i) =>
     id === brokerId ? directory : (known[i] ?? rules.directoryOf(id)),
   )
-  tx.PartitionChange({ topicId, partitionId, directories })
+  writeChange(tx, { topicId, partitionId, directories })
   changePartition(tx, tx.partitions.get([topicId, partitionId])!, { election: rules.election }, rules)
 }

@@ -1,6 +1,7 @@
 import { Again, command, type Row } from '@quorate/store/core'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../../state/cluster.ts'
+import { forgetUnwritten } from '../../state/unwritten.ts'
 import { type Failure, repeated } from '../../failure.ts'
 import { throttle, throttling } from '../quotas/throttle.ts'
 import type { Settings } from '../settings.ts'
@@ -47,6 +48,7 @@ export const deleteTopics = ({ deleteTopicEnable, partitionsInTurn }: Settings) 
         return refused(found, 'INVALID_REQUEST', `topic ${name} is given by its name and by its id`)
       const throttled = throttle(tx, at, tx.partitions.rows.count(topicId))
       if (throttled !== undefined) return { name, topicId, ...throttled }
+      forgetUnwritten(tx, topicId)
       tx.RemoveTopic({ topicId })
       return { name, topicId }
     })

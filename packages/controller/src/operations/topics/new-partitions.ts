@@ -1,6 +1,8 @@
 import { isActive } from '../../state/activity.ts'
 import type { Cluster } from '../../state/cluster.ts'
 import { markAbsent } from '../../state/emptiness.ts'
+import { servesShards } from '../../state/isr-confirmation.ts'
+import { setUnwritten } from '../../state/unwritten.ts'
 import { type Failure, failure } from '../../failure.ts'
 import type { Partition } from '../../state/partition.ts'
 import { directoryOf } from '../partitions/rules.ts'
@@ -54,7 +56,14 @@ const none: readonly number[] = []
 /** Appends partitions to a topic. */
 export function addPartitions(tx: Cluster, topicId: string, added: readonly NewPartition[]): void {
   let partitionId = tx.partitions.rows.count(topicId)
+  const servers = new Set(
+    Array.from(tx.brokers)
+      .filter(servesShards)
+      .map(({ brokerId }) => brokerId),
+  )
+  const shardIds: number[] = []
   for (const { replicas, isr, leader, directories } of added) {
+    if (replicas.some((id) => servers.has(id))) shardIds.push(partitionId)
     // All fields are given, even defaults, for speed: one step writes up to ten thousand.
     tx.partitions.set({
       topicId,
@@ -73,6 +82,7 @@ export function addPartitions(tx: Cluster, topicId: string, added: readonly NewP
     })
     if (isr.length < replicas.length) markAbsent(tx, [topicId, partitionId - 1], replicas)
   }
+  setUnwritten(tx, topicId, shardIds, true)
 }
 
 /** Why a manual assignment is invalid, if `count` replicas are required. */

@@ -1,0 +1,65 @@
+/** The rules of stamps. See docs/decisions/0103-a-disk-is-stamped.md. */
+import type { RecordedDisk, StampedDisk } from '@quorate/controller/internal'
+
+/** How far one process has got on a disk. */
+export interface DiskStamp {
+  readonly incarnationId: string
+  readonly count: number
+}
+
+/** What a disk stores about its age. */
+export interface DiskHistory {
+  readonly id: string
+  /** It began as an older copy of another disk. */
+  readonly isCopy: boolean
+  /** The last stamp of each recent process, oldest first. */
+  readonly stamps: readonly DiskStamp[]
+}
+
+/** A process that is about to register, and what the metadata has of its predecessors. */
+export interface StampingProcess {
+  readonly incarnationId: string
+  /** The process that the controller has registered for this broker, if any. */
+  readonly registeredIncarnationId: string | undefined
+  /** The broker's disks, without those that a restore of the metadata has made void. */
+  readonly recorded: readonly RecordedDisk[]
+}
+
+/** The registration of a process that has ended can still arrive, but not after this many others have run. */
+const recentProcesses = 4
+
+/** The most stamps that a disk has: those, the recorded one, the registered one and its own. */
+export const maxStamps = recentProcesses + 3
+
+/** Whether a disk lacks the stamp that is recorded for its id. */
+export function isOutdated({ id, stamps }: DiskHistory, { recorded }: StampingProcess): boolean {
+  const last = recorded.find((disk) => disk.id === id)
+  if (last === undefined) return false
+  return !stamps.some(
+    ({ incarnationId, count }) => incarnationId === last.incarnationId && count >= last.count,
+  )
+}
+
+/** Adds the first stamp of a process. @param hasData - whether a disk without stamps may have data */
+export function withProcess(history: DiskHistory, process: StampingProcess, hasData: boolean): DiskHistory {
+  const { incarnationId, registeredIncarnationId, recorded } = process
+  const needed = [recorded.find(({ id }) => id === history.id)?.incarnationId, registeredIncarnationId]
+  const earlier = history.stamps
+    .filter((stamp) => stamp.incarnationId !== incarnationId)
+    .filter(
+      (stamp, index, all) => needed.includes(stamp.incarnationId) || index >= all.length - recentProcesses,
+    )
+  const count = history.stamps.at(-1)?.count ?? Number(hasData)
+  return { ...history, stamps: [...earlier, { incarnationId, count }] }
+}
+
+/** Raises the count of the process that has the disk. */
+export function withChange(history: DiskHistory): DiskHistory {
+  const { incarnationId, count } = history.stamps.at(-1)!
+  return { ...history, stamps: history.stamps.with(-1, { incarnationId, count: count + 1 }) }
+}
+
+/** What the controller records, once `history` is durable. */
+export function stampOf({ id, isCopy, stamps }: DiskHistory): StampedDisk {
+  return { id, isCopy, count: stamps.at(-1)!.count }
+}
