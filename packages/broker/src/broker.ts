@@ -33,7 +33,7 @@ import {
 import { CurrentPartitions } from './isr/current-partitions.ts'
 import { hasSuccessor } from './isr/isr-proposal.ts'
 import { PartitionTable } from './isr/partition-table.ts'
-import type { LabelledDisk } from './shards/disk-label.ts'
+import type { LabelledDisk } from './shards/labelled-disk.ts'
 import type { LocalShards } from './shards/local-shards.ts'
 
 /**

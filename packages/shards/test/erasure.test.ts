@@ -27,10 +27,12 @@ for (const [role, id] of Object.entries({ follower: 13, leader: 11 }))
       t.strictSame(cluster.contents(), Array(3).fill('w0 w1 w2 later0'))
     })
 
-t.test('a sole replica that is erased starts empty, and hands out none of its old groups', async (t) => {
+t.test('an erased sole replica leads by an unclean election, and hands out no old group', async (t) => {
   const cluster = await Cluster.open(t, { assignments: [[11]], minimum: 1 })
   await cluster.write(2)
   await giveUp(cluster, 11)
+  await t.rejects(cluster.write(1, 'refused'), { message: /no leader: .*unclean.*elects an empty replica/ })
+  await cluster.controller.execute.electLeaders({ election: 'unclean', topicPartitions: null })
   await cluster.write(1, 'later')
   await cluster.move([11, 12])
   await cluster.healed()

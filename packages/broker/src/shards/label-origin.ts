@@ -1,8 +1,7 @@
 import type { ControllerImage } from '@quorate/controller'
 import { disksOf } from '@quorate/controller/internal'
 import type { StoreIdentity } from '@quorate/store/internal'
-import { BrokerError } from '../errors.ts'
-import type { DiskLabel } from './disk-label.ts'
+import { type DiskLabel, mismatch } from './disk-label.ts'
 
 /**
  * Refuses a disk that belongs to other metadata, which would have the publishers delete shards that may exist nowhere else.
@@ -35,10 +34,6 @@ export function checkOrigin(
       `does not match the restored metadata; put each shard on the servers that the metadata lists, and then set restoredAt to ${restoredAt} in the label`,
       details,
     )
-}
-
-export function mismatch(reason: string, details: Record<string, unknown>): BrokerError {
-  return new BrokerError('BROKER_STORAGE_MISMATCH', `this disk ${reason}`, details)
 }
 
 /** A first start can end between its label and its registration. */

@@ -26,7 +26,7 @@ function started(options: Partial<LifecycleDriverOptions> = {}) {
     hasQuorum: true as boolean | Error,
   }
   const seen = { offsets: [] as number[], warnings: [] as object[], stops: [] as unknown[], isServing: false }
-  const image = { clusterId: 'shop', brokers: new Map() }
+  const image = { clusterId: 'shop', brokers: new Map(), configs: new Map() }
   const store = {
     image,
     offset: 30,

@@ -10,6 +10,7 @@ t.test('a broker names its last registration, though its node has read only olde
   const image = (): object => ({
     clusterId: 'shop',
     brokers: new Map([[1, { brokerEpoch, logDirs: ['directory'], features: [] }]]),
+    configs: new Map(),
   })
   const store = {
     async *changes() {
@@ -58,7 +59,7 @@ async function stepsOf({
     after === undefined
       ? { replicas: [{ topicId: 'a', partitionId: 0 }], next: 'a' }
       : { replicas: [{ topicId: 'b', partitionId: 0 }] }
-  const brokers = new Map([[1, { brokerEpoch: 20, logDirs: ['directory'] }]])
+  const brokers = new Map([[1, { brokerEpoch: 20, logDirs: ['directory'], features: [] }]])
   const image = { clusterId: 'shop', brokers, configs: new Map(), partitions: { rows: { replicasOn } } }
   const stop = new AbortController()
   const store = {

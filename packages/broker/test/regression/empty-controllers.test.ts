@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises'
 import { silentLogger } from '@quorate/base'
 import { closers } from '@quorate/base/internal'
-import { type Controller, controller } from '@quorate/controller'
+import { type Controller, controller, supportedFeatures } from '@quorate/controller'
 import { backupStore, moveStore, openStore, restoreStore, type Store } from '@quorate/store'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
@@ -29,7 +29,6 @@ function world(t: Test) {
 function newDisk(id = 11) {
   const disk = {
     label: undefined as DiskLabel | undefined,
-    writes: 0,
     resets: 0,
     /** Runs a server until it is ready. */
     async serve(store: Store<Controller>) {
@@ -40,7 +39,7 @@ function newDisk(id = 11) {
         endPoints: [{ name: 'HTTP', host: 'localhost', port: id }],
         label: {
           read: () => disk.label,
-          write: (label) => Object.assign(disk, { label, writes: disk.writes + 1 }),
+          write: (label) => Object.assign(disk, { label }),
         },
         publishers: [{ name: 'shards', publish: ({ reset }) => void (disk.resets += Number(reset)) }],
         copy: async () => undefined,
@@ -65,12 +64,14 @@ for (const kind of ['a single node', 'an observer', 'an observer that resets'])
     const [own, empty] = [await open('own'), await open('empty')]
     const [disk, other] = [newDisk(), newDisk(12)]
     await Promise.all([disk.serve(own), other.serve(own)])
+    const { label } = disk
     await t.rejects(disk.serve(empty), refused)
     await newDisk(13).serve(empty)
     await t.rejects(disk.serve(empty), refused, 'also once that has servers of its own')
     t.same([disk.resets, empty.image.brokers.get(11)], [1, undefined])
+    t.equal(disk.label, label, 'a refused disk is not written to')
     await Promise.all([disk.serve(own), other.serve(own)])
-    t.equal(disk.writes, 1)
+    t.equal(disk.label!.directoryId, label!.directoryId)
   })
 
 t.test('a disk follows its store into a quorum and through moves, and stays protected', async (t) => {
@@ -78,6 +79,7 @@ t.test('a disk follows its store into a quorum and through moves, and stays prot
   const disk = newDisk()
   let store = await begin(alone('first'))
   await disk.serve(store)
+  const { directoryId } = disk.label!
   await store.close()
   store = await begin({ ...quorum(), ...alone('first'), id: 1 })
   await disk.serve(store)
@@ -86,7 +88,7 @@ t.test('a disk follows its store into a quorum and through moves, and stays prot
     await disk.serve(store)
   }
   await t.rejects(disk.serve(await begin(alone('empty'))), refused)
-  t.same([disk.resets, disk.writes], [4, 1])
+  t.same([disk.resets, disk.label!.directoryId], [4, directoryId])
 })
 
 for (const backup of ['before', 'after'])
@@ -105,30 +107,37 @@ for (const backup of ['before', 'after'])
     await t.rejects(disk.serve(await begin(alone('empty'))), refused)
   })
 
-t.test('labels of both versions open beside recorded system rows of version 4', async (t) => {
-  const { opened, alone } = world(t)
-  const fixture = `${import.meta.dirname}/../fixtures/disk-label-2`
-  const store = opened.add(await restoreStore(controller, `${fixture}/store.backup`, alone('restored')))
-  const recorded = JSON.parse(await readFile(`${fixture}/label.json`, 'utf8')) as DiskLabel
-  const { storeId, ...first } = recorded
-  for (const label of [first, recorded]) {
-    const disk = Object.assign(newDisk(), { label: { ...label, restoredAt: store.restoredAt } })
+for (const version of [1, 2])
+  t.test(`a label of version ${version} opens beside recorded system rows of version 4`, async (t) => {
+    const { opened, alone } = world(t)
+    const fixture = `${import.meta.dirname}/../fixtures/disk-label-2`
+    const store = opened.add(await restoreStore(controller, `${fixture}/store.backup`, alone('restored')))
+    const recorded = JSON.parse(await readFile(`${fixture}/label.json`, 'utf8')) as DiskLabel
+    const { storeId, ...first } = recorded
+    const label = { ...(version === 1 ? first : recorded), restoredAt: store.restoredAt }
+    const [disk, fresh] = [Object.assign(newDisk(), { label }), newDisk(12)]
     await disk.serve(store)
-    t.equal(disk.writes, 0)
-  }
-  const fresh = newDisk(12)
-  await fresh.serve(store)
-  t.same([fresh.label!.storeId, Object.keys(fresh.label!)], [storeId, Object.keys(recorded)])
-})
+    t.match(disk.label, { directoryId: recorded.directoryId, storeId })
+    await fresh.serve(store)
+    t.equal(fresh.label!.storeId, storeId)
+    t.same(Object.keys(fresh.label!).toSorted(), [...Object.keys(recorded), 'stamps'].toSorted())
+  })
 
-t.test('a label without the id opens on a store that has one, and is not written again', async (t) => {
-  const { alone, begin } = world(t)
-  const store = await begin(alone('store'))
-  await newDisk(12).serve(store)
-  const disk = newDisk()
-  disk.label = { directoryId: 'old', brokerId: 11, clusterId: 'search', restoredAt: 0 }
-  await disk.serve(store)
-  disk.label = { ...disk.label, storeId: null as never }
-  await disk.serve(store)
-  t.same([disk.resets, disk.writes], [2, 0])
-})
+for (const storeId of [undefined, null])
+  t.test(`a label whose storeId is ${storeId} opens only on the store that knows its disk`, async (t) => {
+    const { alone, begin } = world(t)
+    const [own, empty] = [await begin(alone('own')), await begin(alone('empty'))]
+    const identity = { brokerId: 11, clusterId: 'search' }
+    const process = { incarnationId: 'old', listeners: [], features: supportedFeatures, logDirs: ['old'] }
+    await own.execute.registerBroker({ ...identity, ...process })
+    const disk = newDisk()
+    disk.label = { ...identity, directoryId: 'old', restoredAt: 0, storeId: storeId as never }
+    await t.rejects(disk.serve(empty), {
+      code: 'BROKER_STORAGE_MISMATCH',
+      message: /unknown to the controllers of the cluster search; .*mount their volumes/,
+    })
+    t.same([disk.resets, empty.image.brokers.get(11)], [0, undefined])
+    await disk.serve(own)
+    t.match(disk.label, { directoryId: 'old', storeId: String })
+    await t.rejects(disk.serve(empty), refused)
+  })

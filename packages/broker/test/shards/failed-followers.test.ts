@@ -36,6 +36,7 @@ t.test('a follower whose send fails leaves the ISR at once, without a warning, a
 
 t.test('the write waits until the image shows that removal', async (t) => {
   const { system, cluster, clock, partition } = await open(t)
+  await clock.settle(system.increment(11, 'f'))
   system.isolated.add(13)
   const wake = cluster.stallDisk(11)
   let isDone = false
@@ -43,7 +44,7 @@ t.test('the write waits until the image shows that removal', async (t) => {
   await clock.advance(200)
   t.same([partition().isr, isDone], [[11, 12], false])
   wake()
-  t.equal(await clock.settle(write), 'a')
+  t.equal(await clock.settle(write), 'fa')
 })
 
 for (const [situation, replicas, minimum, failing] of [

@@ -305,7 +305,7 @@ t.test('a suspended replica joins the ISR only after it is resumed', async (t) =
   t.same(cluster.partition('a').isr, [1, 2])
 })
 
-t.test('a partition does not wait for a last leader that has restarted on an empty disk', async (t) => {
+t.test('a partition waits for the disk of a last leader that has restarted on an empty one', async (t) => {
   const cluster = new TestCluster()
   const features = [...cluster.image.brokers.get(1)!.features, isrConfirmation]
   cluster.create('a', [[1, 2]])
@@ -313,8 +313,8 @@ t.test('a partition does not wait for a last leader that has restarted on an emp
   cluster.upMs += 10_000
   cluster.register(1, { features, logDirs: ['new'] })
   const { brokers, message } = waitingOf(cluster.image, cluster.partition('a'))
-  t.same(brokers, [])
-  t.match(message, /broker 1 may have none of them; start the last leader on its original disk/)
+  t.same(brokers, [1])
+  t.match(message, /broker 1 has started on another disk; start it on the disk that it last had in sync/)
   t.match(message, /unclean .* keeps only the data of broker 2/)
 })
 

@@ -121,9 +121,11 @@ export class Routes {
   }
 
   async #find({ topicName, partitionId }: ShardName): Promise<Route> {
-    const { topicId, leader } = await this.#locate({ topicName, partitionId })
-    if (leader === null)
-      throw new ShardError('SHARD_UNAVAILABLE', `${topicName}-${partitionId} has no leader`)
+    const { topicId, leader, waiting } = await this.#locate({ topicName, partitionId })
+    if (leader === null) {
+      const cause = waiting === undefined ? '' : `: ${waiting}`
+      throw new ShardError('SHARD_UNAVAILABLE', `${topicName}-${partitionId} has no leader${cause}`)
+    }
     return this.#routeTo({ topicName, partitionId, topicId }, leader.address)
   }
 

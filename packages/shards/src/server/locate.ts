@@ -2,7 +2,7 @@ import type { Clock, Logger } from '@quorate/base'
 import { within } from '@quorate/base/internal'
 import type { Broker, ControllerChannel, DiskLabel } from '@quorate/broker'
 import type { ControllerImage } from '@quorate/controller'
-import { addressOfEndPoint } from '@quorate/controller/internal'
+import { addressOfEndPoint, waitingOf } from '@quorate/controller/internal'
 import { handle, type HandledApi, type RequestOf, type ResponseOf, type RpcContext } from '@quorate/transport'
 import { refusalOf, releaseUnsupported, ShardError } from '../errors.ts'
 import { unavailable } from '../leader/leader-ports.ts'
@@ -52,7 +52,9 @@ async function locate(
     const { topicId, leader: id } = partition
     const endPoint = brokers.get(id)?.endPoints[0]
     const leader = endPoint === undefined ? null : { id, address: addressOfEndPoint(endPoint) }
-    return { topicId, count: partitions.rows.count(topicId), leader }
+    const count = partitions.rows.count(topicId)
+    if (id !== -1 || context.version < 2) return { topicId, count, leader }
+    return { topicId, count, leader, waiting: waitingOf(store.image, partition).message }
   }
   // The image of a server that is cut off would send clients to a deposed leader.
   if (broker()?.serving !== true) throw new ShardError('SHARD_UNAVAILABLE', 'the server is not serving')

@@ -52,6 +52,7 @@ t.test(
     await service.deploy(definition, [12])
     await service.healed()
     await service.lead(12)
+    await service.healed()
     t.equal(await client.execute.one({ shard: 0 }), 1)
   },
 )

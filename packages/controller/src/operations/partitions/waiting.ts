@@ -22,7 +22,8 @@ export interface Waiting {
 export function comparedReplicas(view: ClusterView, partition: Partition): number[] {
   const { topicId, replicas, lastKnownElr } = partition
   const rules = rulesByTopic(view)(topicId)
-  if (hasOnlyUnfinishedCopies(partition, rules) || awaitedDisks(view, partition).length > 0) return []
+  if (hasOnlyUnfinishedCopies(partition, rules)) return []
+  if (awaitedDisks(view, partition).length > 0) return []
   const registered = replicas.filter(rules.isRegistered)
   if (lacksCompleteReplica(partition) && isCompared(replicas, lastKnownElr[0]!, rules)) return registered
   const doubted = doubtedReplicas(partition)
@@ -50,7 +51,7 @@ export function waitingOf(view: ClusterView, partition: Partition): Waiting {
     )
   }
   const disks = awaitedDisks(view, partition)
-  if (disks.length > 0) return waitingForDisks(view, disks)
+  if (disks.length > 0) return waitingForDisks(view, partition, disks, rules)
   if (partition.replicas.some((id) => hasOwnData(view, id))) return waitingForData(view, partition, rules)
   const compared = comparedReplicas(view, partition)
   if (compared.length > 0) return comparing(view, partition, compared, rules)
@@ -87,14 +88,25 @@ export function suspensionOf(view: ClusterView, partition: Partition, brokerId: 
     : undefined
 }
 
-function waitingForDisks(view: ClusterView, brokers: readonly number[]): Waiting {
-  const diskOf = (id: number): string => {
-    const disk =
-      currentDisk(view, view.brokers.get(id))?.isCopy === true ? 'an older copy of its disk' : 'another disk'
-    return `broker ${id} has started on ${disk}`
-  }
+function waitingForDisks(
+  view: ClusterView,
+  partition: Partition,
+  brokers: readonly number[],
+  { isRegistered }: PartitionRules,
+): Waiting {
+  const isCopy = (id: number): boolean => currentDisk(view, view.brokers.get(id))?.isCopy === true
+  const diskOf = (id: number): string =>
+    `broker ${id} has started on ${isCopy(id) ? 'an older copy of its disk' : 'another disk'}`
+  const empty = emptyOf(view, partition).map(({ brokerId }) => brokerId)
+  const registered = partition.replicas.filter(isRegistered)
+  const behind = registered.filter((id) => !empty.includes(id))
+  const kept = behind.length > 0 ? behind : registered.filter(isCopy)
+  const away = kept.every((id) => !isActive(view, id)) ? kept : []
+  const first = away.length > 0 ? `start broker ${away.join(' or ')}, and then ` : ''
+  const outcome =
+    kept.length > 0 ? `keeps only the data of broker ${kept.join(' or ')}` : 'elects an empty replica'
   const whom = brokers.length === 1 ? 'it' : 'one of them'
-  const otherwise = `run ${uncleanElection}, or call electLeaders with election 'unclean', which loses the records that only such a disk has`
+  const otherwise = `${first}run ${uncleanElection} (electLeaders with election 'unclean'), which ${outcome}`
   return waitFor(
     brokers,
     `: ${brokers.map(diskOf).join(', and ')}; start ${whom} on the disk that it last had in sync, or ${otherwise}`,

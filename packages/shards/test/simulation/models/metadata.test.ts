@@ -16,12 +16,19 @@ interface Subject {
 const ids = [11, 12, 13]
 const sorted = (rows: unknown[]) => rows.map((row) => JSON.stringify(row)).toSorted()
 
+/** The resource type of the rows that name disks and topics by their ids. */
+const internalRows = 110
+
 /** Ids are random, so it has only names. */
 function stateOf({ image }: Store<Controller>) {
   const nameOf = (topicId: string) => image.topics.get(topicId)!.name
   return [
     sorted(Array.from(image.partitions, (one) => [nameOf(one.topicId), one.partitionId, one.replicas])),
-    sorted(Array.from(image.configs, ({ resourceName, name, value }) => [resourceName, name, value])),
+    sorted(
+      Array.from(image.configs)
+        .filter(({ resourceType }) => resourceType !== internalRows)
+        .map(({ resourceName, name, value }) => [resourceName, name, value]),
+    ),
     sorted(Array.from(image.acls, ({ resourceName, principal }) => [resourceName, principal])),
   ]
 }

@@ -111,8 +111,8 @@ export const recordBugs: readonly PlantedBug[] = [
   }),
   bug('reports a wiped disk as intact', {
     file: 'storage/ownership.ts',
-    find: '  return isIntact',
-    replace: '  return true',
+    find: 'return { isIntact, disk, history }',
+    replace: 'return { isIntact: true, disk: { ...disk, replaces: undefined }, history }',
   }),
   bug('does not report the replicas that a discarded write has touched', {
     file: 'failures/discarded-write.ts',
