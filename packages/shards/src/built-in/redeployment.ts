@@ -3,9 +3,7 @@ import { ShardError } from '../errors.ts'
 import type { CheckedRows } from './checked-rows.ts'
 import type { ShardDefinition } from './definition.ts'
 import { below, decodeHead, headRow } from './format.ts'
-import type { DeclaredTables } from './table-record.ts'
-
-const recordKey = 'tables'
+import { type DeclaredTables, recordKey } from './table-record.ts'
 
 /**
  * Compares a definition with the replicas in `generations`, and with the record of this server's last start.

@@ -11,6 +11,9 @@ import { fillsAnyOf } from './values.ts'
 
 const version = 1
 
+/** The key of a server's record. */
+export const recordKey = 'tables'
+
 /** A dropped table stays, because a rollback brings it back. Each outline has a default that rows may still lack. */
 type Recorded = readonly [name: string, isDeclared: boolean, outlines: readonly Outline[]]
 
@@ -52,14 +55,30 @@ export class DeclaredTables {
     )
     for (const [name, { outline }] of this.#tables) {
       // Otherwise a default could change in two steps, through a deployment in which its field is optional.
-      const resting = earlierThan(outline, all.get(name)?.[2] ?? []).flatMap((earlier) => {
-        const kept = outline.restingIn(earlier)
-        return kept === undefined ? [] : [kept]
-      })
+      const resting = restingIn(outline, all.get(name)?.[2] ?? [])
       all.set(name, [name, true, outline.hasDefaults ? [outline.places, ...resting] : resting])
     }
     return packValue([version, ...all.values()])
   }
+
+  /** Adds to this server's record the defaults that the rows of a snapshot may lack, and whose fields have none now. */
+  recordWith(own: Uint8Array, received: Uint8Array): Uint8Array {
+    const sent = new Map(decoded(received).map(([name, , outlines]) => [name, outlines]))
+    const all = decoded(own).map(([name, isDeclared, outlines]): Recorded => {
+      const outline = this.#tables.get(name)?.outline
+      const resting = outline === undefined ? [] : restingIn(outline, sent.get(name) ?? [])
+      const added = resting.filter((one) => !outlines.some((known) => isDeepStrictEqual(known, one)))
+      return [name, isDeclared, [...outlines, ...added]]
+    })
+    return packValue([version, ...all])
+  }
+}
+
+function restingIn(outline: SchemaOutline, outlines: readonly Outline[]): Outline[] {
+  return earlierThan(outline, outlines).flatMap((earlier) => {
+    const kept = outline.restingIn(earlier)
+    return kept === undefined ? [] : [kept]
+  })
 }
 
 function changedDefaults(

@@ -18,7 +18,7 @@ import {
   type ShardHead,
 } from './format.ts'
 import type { Source } from './overlay.ts'
-import type { DeclaredTables, Objection } from './table-record.ts'
+import { type DeclaredTables, type Objection, recordKey } from './table-record.ts'
 
 /** What all replicas of a storage share. */
 export interface TablePorts {
@@ -28,8 +28,8 @@ export interface TablePorts {
   readonly name: string
   readonly shards: number
   readonly tables: DeclaredTables
-  /** This server's record of its tables. */
-  readonly record: Uint8Array
+  /** This server's record of its tables. A snapshot can add to it. */
+  record: Uint8Array
   readonly newGeneration: () => string
   /** @throws SHARD_DISK_FULL */
   readonly checkRoomForCopy: () => Promise<void>
@@ -95,20 +95,26 @@ export class TableReplica implements ShardReplica, Source {
     const isImport = decodeVersion(version).previous === null
     const staged = newGeneration()
     await rows.write([[`unused/${staged}`, none]])
+    let received: Uint8Array | undefined
     let objections: Objection[] = []
     return {
       write: async (chunk) => {
         const effects = this.#decoded(chunk, given, 'snapshot')
         const head = effects.findLast(([row]) => row === headRow)?.[1]
         if (isImport && head !== undefined) this.#checkImport(decodeHead(head))
-        if (effects[0]?.[0] === recordRow) objections = tables.objectionsTo(effects[0][1])
+        if (effects[0]?.[0] === recordRow) {
+          received = effects[0][1]
+          objections = tables.objectionsTo(received)
+        }
         checkRows(effects, objections, isImport)
         await checkRoomForCopy()
         await rows.write([], `${staged}/`, effects)
       },
       commit: async () => {
         const replaced = this.#generation
+        if (received !== undefined) this.#ports.record = tables.recordWith(this.#ports.record, received)
         await rows.write([
+          [recordKey, this.#ports.record],
           [`replica/${this.#key}`, Buffer.from(staged)],
           [`version/${this.#key}`, version],
           [`unused/${staged}`, undefined],

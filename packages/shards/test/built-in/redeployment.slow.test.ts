@@ -67,6 +67,24 @@ t.test('a changed default is refused until the rows that lack its field are rewr
   await has('buckets', { size: 1, isPublic: false })
 })
 
+t.test('a default does not change in two steps after an import, also on a server with a copy', async (t) => {
+  const source = await open(t, bucket())
+  await source.fill('buckets', { size: 1 })
+  await source.deploy(bucket(isPublic(false)))
+  const backups = await Promise.all([0, 1].map((shard) => Array.fromAsync(source.client.export(shard))))
+  const optional = bucket({ isPublic: z.boolean().optional() })
+  const { service, client, deploy, has, refuses } = await open(t, optional, [11, 12, 13])
+  for (const shard of [0, 1]) await client.import(shard, backups[shard]!)
+  await refuses(definitionOf(bucket(isPublic(true))), changed)
+  await service.stop(11)
+  rmSync(`${service.root}/11`, { recursive: true })
+  await service.start(11)
+  await service.healed()
+  await refuses(definitionOf(bucket(isPublic(true))), changed)
+  await deploy(bucket(isPublic(false)))
+  await has('buckets', { size: 1, isPublic: false })
+})
+
 t.test(
   'a default does not change through a rollback, in a union, or while its table is dropped',
   async (t) => {
