@@ -36,7 +36,7 @@ export interface KafkaServerOptions<D extends Controller = Controller> {
   /** @default every authenticated client may do everything */
   readonly authorization?: KafkaAuthorization
   readonly settings?: KafkaSettings
-  /** The controllers' setting of this name, which DescribeConfigs reports. @default 1 */
+  /** The controllers' setting of this name, which DescribeConfigs reports. @default 3 */
   readonly defaultReplicationFactor?: number
   /** The directory that DescribeLogDirs reports, with the size of its file system. @default 'memory' */
   readonly logDir?: string
@@ -79,7 +79,7 @@ const optionsCheck = onlyFields({
   ),
   authorization: optional(withMethods<KafkaAuthorization>('isAllowed', 'isAllowedSomewhere')),
   settings: withDefault(object<KafkaSettings>(), {}),
-  defaultReplicationFactor: withDefault(integer(1), 1),
+  defaultReplicationFactor: withDefault(integer(1), 3),
   logDir: withDefault(text(4_096), 'memory'),
   faults: optional(callable<FaultInjector>()),
   logger: loggerOption,

@@ -45,7 +45,7 @@ export interface KafkaSettings {
   readonly transactionsTopicPartitions?: number
   /** Replicas of `__transaction_state`. @default -1: `offsetsTopicReplicationFactor` */
   readonly transactionsTopicReplicationFactor?: number
-  /** `min.insync.replicas` of `__transaction_state`. @default -1: 2 if the topic has three or more replicas, otherwise 1 */
+  /** `min.insync.replicas` of `__transaction_state`. @default -1: 2 if the topic has three or more replicas, otherwise the cluster's */
   readonly transactionsTopicMinIsr?: number
   /** Longest transaction timeout that a producer may request, in milliseconds. @default 900_000 */
   readonly transactionMaxTimeoutMs?: number

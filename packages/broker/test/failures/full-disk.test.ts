@@ -20,7 +20,7 @@ t.test('a leader with a full disk hands over before any write, and returns when 
 })
 
 t.test('a follower with a full disk does not hold up acks=all, and still deletes records', async (t) => {
-  const cluster = await RecordCluster.create(t, [11, 12], {}, patient)
+  const cluster = await RecordCluster.create(t, [11, 12], { 'min.insync.replicas': 1 }, patient)
   ok(await cluster.append(['a']))
   await cluster.clock.advance(1_100)
   cluster.faults(12).isFull = true
@@ -31,19 +31,26 @@ t.test('a follower with a full disk does not hold up acks=all, and still deletes
   await cluster.until(() => cluster.status(12)!.sizeBytes === 0)
 })
 
-t.test('if every disk is full, one replica keeps serving reads and deletions', async (t) => {
-  const cluster = await RecordCluster.create(t, [11, 12, 13], {}, patient)
-  ok(await cluster.append(['a']))
-  await cluster.clock.advance(1_100)
-  for (const id of [11, 12, 13]) cluster.faults(id).isFull = true
-  await cluster.clock.advance(3_000)
-  const { partitionEpoch } = cluster.partition
-  t.same(await cluster.consume(), ['0:a'])
-  t.match(await cluster.append(['b']), { error: 'KAFKA_STORAGE_ERROR' })
-  ok(await cluster.clock.settle(cluster.replicas().deleteRecords({ ...cluster.id, offset: 1 })))
-  await cluster.clock.advance(3_000)
-  t.equal(cluster.partition.partitionEpoch, partitionEpoch, 'the leadership has settled')
-})
+for (const [minimum, error] of [
+  [1, 'KAFKA_STORAGE_ERROR'],
+  [2, 'NOT_ENOUGH_REPLICAS'],
+] as const)
+  t.test(
+    `if every disk is full, one replica keeps serving reads and deletions, with a minimum of ${minimum}`,
+    async (t) => {
+      const cluster = await RecordCluster.create(t, [11, 12, 13], { 'min.insync.replicas': minimum }, patient)
+      ok(await cluster.append(['a']))
+      await cluster.clock.advance(1_100)
+      for (const id of [11, 12, 13]) cluster.faults(id).isFull = true
+      await cluster.clock.advance(3_000)
+      const { partitionEpoch } = cluster.partition
+      t.same(await cluster.consume(), ['0:a'])
+      t.match(await cluster.append(['b']), { error })
+      ok(await cluster.clock.settle(cluster.replicas().deleteRecords({ ...cluster.id, offset: 1 })))
+      await cluster.clock.advance(3_000)
+      t.equal(cluster.partition.partitionEpoch, partitionEpoch, 'the leadership has settled')
+    },
+  )
 
 t.test('a replica on a full disk leads again when no other can', async (t) => {
   const cluster = await RecordCluster.create(t, [11, 12], { 'min.insync.replicas': 2 }, patient)

@@ -88,7 +88,12 @@ t.test('the first check after max.compaction.lag.ms compacts', async (t) => {
 })
 
 t.test('a follower catches up across compacted gaps and epochs, and learns the producers', async (t) => {
-  const cluster = await RecordCluster.create(t, [11, 12, 13], compacted, often)
+  const cluster = await RecordCluster.create(
+    t,
+    [11, 12, 13],
+    { ...compacted, 'min.insync.replicas': 1 },
+    often,
+  )
   const idempotent = (): Buffer => batchOf(['a=3'], { producerId: 7, producerEpoch: 0, baseSequence: 0 })
   await cluster.append(['a=1'])
   await cluster.clock.settle(cluster.process(13).close())

@@ -67,7 +67,7 @@ t.test("a topic's config costs nothing for other topics", async (t) => {
   for (const [name, value] of [
     ['retention.ms', '1000'],
     ['cleanup.policy', 'compact'],
-    ['min.insync.replicas', '2'],
+    ['min.insync.replicas', '1'],
   ] as const) {
     t.strictSame((await alter(topic('plain'), name, value)).visited, ['plain'], `setting ${name}`)
     t.strictSame((await alter(topic('plain'), name)).visited, ['plain'], `deleting ${name}`)
@@ -132,6 +132,7 @@ for (const [how, change] of Object.entries(policyChanges))
 
 t.test('an idle leader follows each change of min.insync.replicas', async (t) => {
   const { cluster, alter } = await openTopics(t)
+  await alter(defaults, 'min.insync.replicas', '1')
   await cluster.stop(12)
   await cluster.untilIsr(11)
   for (const [resource, value, count] of [

@@ -125,7 +125,11 @@ t.test('a displaced broker with isCaughtUp neither leads nor checks followers', 
 
 t.test('the only live broker stops leading as soon as a clone has inherited its leaderships', async (t) => {
   const { seen, publishers } = roles()
-  const { cluster, start, stop, partition } = await openOwnData(t, {}, { publishers })
+  const { cluster, start, stop, partition } = await openOwnData(
+    t,
+    { 'min.insync.replicas': '1' },
+    { publishers },
+  )
   await stop(12, 13)
   const before = partition()
   await start(21, { ...as11, logDirs: ['directory-11'] })
@@ -136,7 +140,7 @@ t.test('the only live broker stops leading as soon as a clone has inherited its 
 })
 
 t.test('a displaced broker with replication gives its old log to no follower', async (t) => {
-  const cluster = await RecordCluster.create(t, [11, 12], {}, {}, 2_000)
+  const cluster = await RecordCluster.create(t, [11, 12], { 'min.insync.replicas': 1 }, {}, 2_000)
   const { clock } = cluster
   ok(await cluster.append(['a']))
   cluster.cutOff(11)

@@ -12,7 +12,7 @@ t.test("a complete shard leads after the cluster's minimum was set to its own va
   await system.stop(11)
   await cluster.clock.settle(system.increment(12, 'b'))
   for (const id of [12, 13]) await system.stop(id)
-  const configs = [{ name: 'min.insync.replicas', configOperation: ConfigOperation.set, value: '1' }]
+  const configs = [{ name: 'min.insync.replicas', configOperation: ConfigOperation.set, value: '2' }]
   const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs }]
   await cluster.clock.settle(system.execute.incrementalAlterConfigs({ resources }))
   for (const id of [11, 12, 13]) await system.start(id)

@@ -16,7 +16,8 @@ async function openIdle(t: Test, length: number) {
       partitionIndex,
       brokerIds: [11, 12],
     }))
-    await clock.settle(cluster.execute.createTopics({ topics: [{ name, assignments }] }))
+    const configs = [{ name: 'min.insync.replicas', value: '1' }]
+    await clock.settle(cluster.execute.createTopics({ topics: [{ name, assignments, configs }] }))
     await clock.advance(100)
   }
   const { store } = cluster.process(11)

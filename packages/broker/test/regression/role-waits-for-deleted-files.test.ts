@@ -11,7 +11,7 @@ async function openSlowDeletions(t: Test) {
     isSlow = false
     for (const { resolve } of running.values()) resolve()
   }
-  const cluster = await RecordCluster.create(t, [12, 11])
+  const cluster = await RecordCluster.create(t, [12, 11], { 'min.insync.replicas': 1 })
   t.teardown(endAll)
   const { clock, execute } = cluster
   const apply = (change: Promise<unknown>) => clock.settle(change).then(() => clock.advance(500))

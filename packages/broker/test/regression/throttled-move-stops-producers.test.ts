@@ -11,11 +11,12 @@ const set = (name: string, value: string) => ({ name, configOperation: ConfigOpe
 /** Broker 11 has the small topic `t`, and 10 s of throttled copying in the topic `large`. */
 async function throttled(t: Test, sides: readonly string[]) {
   const lists = Object.fromEntries(sides.map((side) => [`${side}.replication.throttled.replicas`, '*']))
-  const cluster = await RecordCluster.create(t, [11], lists, { replicaLagTimeMaxMs: 30_000 })
+  const own = { ...lists, 'min.insync.replicas': '1' }
+  const cluster = await RecordCluster.create(t, [11], own, { replicaLagTimeMaxMs: 30_000 })
   const { clock, execute } = cluster
   const indexes = Array.from({ length: partitions }, (_, partitionIndex) => partitionIndex)
   const assignments = indexes.map((partitionIndex) => ({ partitionIndex, brokerIds: [11] }))
-  const configs = Object.entries(lists).map(([name, value]) => ({ name, value }))
+  const configs = Object.entries(own).map(([name, value]) => ({ name, value }))
   await clock.settle(execute.createTopics({ topics: [{ name: 'large', assignments, configs }] }))
   const rates = sides.map((side) => set(`${side}.replication.throttled.rate`, String(rate)))
   const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs: rates }]

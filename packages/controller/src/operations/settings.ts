@@ -25,7 +25,7 @@ export interface ControllerSettings {
   readonly balancer?: boolean | BalancerSettings | undefined
   /**
    * The replication factor of a topic that names none, if the cluster's `default.replication.factor` is unset. It is capped at
-   * the number of brokers. @default 1
+   * the number of registered brokers. @default 3
    */
   readonly defaultReplicationFactor?: number
   /** A custom rule for new topics. @default all are accepted */
@@ -56,11 +56,11 @@ export interface ControllerSettings {
 /** {@link ControllerSettings} with every default filled in. */
 export type Settings = Required<ControllerSettings>
 
-/** Kafka's defaults. */
+/** Kafka's defaults, apart from the replication factor: three replicas take writes while one is down, and keep each on two disks. */
 export const defaultSettings: Settings = {
   place: placePartitions,
   balancer: false,
-  defaultReplicationFactor: 1,
+  defaultReplicationFactor: 3,
   createTopicPolicy: () => undefined,
   alterConfigPolicy: () => undefined,
   deleteTopicEnable: true,

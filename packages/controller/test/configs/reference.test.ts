@@ -53,7 +53,7 @@ ${tableOf(topicConfigs)}
 
 ## Brokers
 
-For one broker, or for all of them under an empty name. Other names are stored without validation. Unless it is set, \`default.replication.factor\` is the number of brokers, at most 3, on nodes of \`quorate start\`.
+For one broker, or for all of them under an empty name. Other names are stored without validation. Unless it is set, \`default.replication.factor\` is the number of registered brokers, at most 3. A new cluster has \`min.insync.replicas\` set to 2.
 
 ${tableOf(brokerConfigs)}
 

@@ -20,7 +20,7 @@ t.test('a cluster begins once, with the newest features', async (t) => {
       'transaction.version': 2,
     },
   )
-  t.equal(begun.image.configs.get([ConfigResource.broker, '', 'min.insync.replicas'])?.value, '1')
+  t.equal(begun.image.configs.get([ConfigResource.broker, '', 'min.insync.replicas'])?.value, '2')
   const { when } = given(controller, begun.records)
   t.match(when.beginCluster({ clusterId: 'c' }), { answer: undefined, records: [] })
   t.match(when.beginCluster({ clusterId: 'd' }), { answer: { code: 'INCONSISTENT_CLUSTER_ID' }, records: [] })

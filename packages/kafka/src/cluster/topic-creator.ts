@@ -63,7 +63,9 @@ export class TopicCreator {
     const { offsetsTopicReplicationFactor: shared, transactionsTopicReplicationFactor: own } = settings
     const isOffsets = name === offsetsTopic
     const replicationFactor = this.#replicationFactor(name, isOffsets || own === -1 ? shared : own, image)
-    const safeMinIsr = replicationFactor < safeReplicas ? 1 : 2
+    // A smaller topic follows the cluster's minimum, like the topics whose transactions it decides.
+    const safeMinIsr = replicationFactor < safeReplicas ? undefined : 2
+    const minIsr = settings.transactionsTopicMinIsr === -1 ? safeMinIsr : settings.transactionsTopicMinIsr
     const configs = {
       'cleanup.policy': 'compact',
       'compression.type': 'producer',
@@ -73,8 +75,7 @@ export class TopicCreator {
       'segment.bytes': isOffsets ? 104_857_600 : 16_777_216,
       // Losing the decision of a transaction would commit it in some partitions and abort it in others.
       ...(!isOffsets && {
-        'min.insync.replicas':
-          settings.transactionsTopicMinIsr === -1 ? safeMinIsr : settings.transactionsTopicMinIsr,
+        ...(minIsr !== undefined && { 'min.insync.replicas': minIsr }),
         'unclean.leader.election.enable': false,
       }),
     }

@@ -17,7 +17,6 @@ export interface BrokerRole {
 export interface BrokerContext {
   readonly broker: BrokerOptions & { readonly clock: Clock; readonly random: Random; readonly logger: Logger }
   readonly authorization: AclAuthorization | undefined
-  readonly defaultReplicationFactor: number
   /** Asked when the node closes: whether to move leaders first, and whether to let running requests finish. */
   readonly shutdown: () => { readonly controlled: boolean; readonly drain: boolean }
 }
@@ -25,7 +24,7 @@ export interface BrokerContext {
 /** Opens a broker. With the `kafka` option, it stores records and serves Kafka clients. Everything is added to `parts`. */
 export async function openBrokerRole(
   { kafka: options, ...network }: NodeOptions,
-  { broker: brokerOptions, authorization, defaultReplicationFactor, shutdown }: BrokerContext,
+  { broker: brokerOptions, authorization, shutdown }: BrokerContext,
   parts: Closers,
 ): Promise<BrokerRole> {
   const closeLater = (broker: Broker): Broker => {
@@ -42,7 +41,6 @@ export async function openBrokerRole(
   const kafka = await openKafkaServer({
     ...ports,
     store,
-    defaultReplicationFactor,
     listeners: Array.from(listeners, ({ saslMechanisms = [], ...listener }) => ({
       ...listener,
       mechanisms: userMechanisms(saslMechanisms, () => store.image),

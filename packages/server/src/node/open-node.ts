@@ -49,9 +49,6 @@ export interface Node extends AsyncDisposable {
   close(options?: { readonly controlled?: boolean }): Promise<void>
 }
 
-/** Three replicas survive the loss of one broker while another restarts. */
-const defaultReplicationFactor = 3
-
 /** Well below the reserve of the partition storage: a broker needs the metadata to hand over its partitions, and to delete them. */
 const metadataMinFreeBytes = 4 * 1024 * 1024
 
@@ -86,10 +83,7 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
       'openNode: `controllerAddresses` requires empty `controllers`, and a node that is only a broker',
     )
   const authorization = options.authorizer && new AclAuthorization(options.authorizer, logger)
-  const definition = defineController({
-    defaultReplicationFactor,
-    ...pick(options, 'balancer', 'sessionTimeoutMs'),
-  })
+  const definition = defineController(pick(options, 'balancer', 'sessionTimeoutMs'))
   if (options.balancer && !isController) warnOfIgnoredBalancer(options)
   let opened: Store<Controller> | undefined
   let role: BrokerRole | undefined
@@ -183,11 +177,7 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
   }
   const shutdown = () => ({ controlled: isControlled && !isWholeCluster(store, id), drain: isControlled })
   role = roles.includes('broker')
-    ? await openBrokerRole(
-        options,
-        { broker: brokerOptions, authorization, defaultReplicationFactor, shutdown },
-        parts,
-      )
+    ? await openBrokerRole(options, { broker: brokerOptions, authorization, shutdown }, parts)
     : undefined
   const broker = role?.broker
 

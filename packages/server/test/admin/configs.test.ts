@@ -44,8 +44,8 @@ t.test('configs are set, shown with their source, and unset', async (t) => {
       [
         'orders',
         [
-          // It goes with eligible leaders.
-          ['min.insync.replicas', '1', 'cluster'],
+          // Every new cluster stores it.
+          ['min.insync.replicas', '2', 'cluster'],
           ['retention.ms', '5', 'topic'],
           ['segment.bytes', '2000000', 'cluster'],
         ],

@@ -17,7 +17,7 @@ t.test('format and start take the file, and topics inherit its defaults', async 
       (_, port) => `127.0.0.1:${port === '9092' ? client : controller}`,
     )
     .replace('/var/lib/kafka', 'data')
-  await writeFile(file, `\uFEFF${text}min.insync.replicas=2\n`)
+  await writeFile(file, `\uFEFF${text}min.insync.replicas=1\n`)
   const formatted = await run(['format', '--config', file, '--cluster-id', 'shop'])
   t.match(formatted, { code: 0, stdout: /ignored: num\.network\.threads/ })
   t.match(
@@ -34,7 +34,7 @@ t.test('format and start take the file, and topics inherit its defaults', async 
     { type: kafkajs.ConfigResourceTypes.TOPIC, name: 'orders', configNames: ['min.insync.replicas'] },
   ]
   const described = await admin.describeConfigs({ resources, includeSynonyms: false })
-  t.equal(described.resources[0]!.configEntries[0]!.configValue, '2')
+  t.equal(described.resources[0]!.configEntries[0]!.configValue, '1')
   await admin.disconnect()
   first.child.kill('SIGTERM')
   await first.outcome

@@ -1,6 +1,7 @@
 import type { Image } from '@quorate/store'
 import type { cluster } from '../../state/cluster.ts'
 import { type Failure, failure } from '../../failure.ts'
+import { defaultSettings } from '../settings.ts'
 import { ownConfigs } from './alter-configs.ts'
 import { definitionsOf, type Resource, resourceFault } from './check-configs.ts'
 import { type ConfigDefinition, type ConfigType, asRead } from './config-type.ts'
@@ -51,7 +52,7 @@ export function describeConfigs(
   image: Described,
   resource: Resource,
   names?: readonly string[],
-  defaultReplicationFactor = 1,
+  defaultReplicationFactor = defaultSettings.defaultReplicationFactor,
 ): readonly DescribedConfig[] | Failure {
   const { resourceType, resourceName } = resource
   const definitions = definitionsOf.get(resourceType)

@@ -1,13 +1,14 @@
 import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { cluster } from '../../state/cluster.ts'
+import { ConfigResource } from '../../state/configs.ts'
 import { credentials } from '../../state/credentials.ts'
 import { agreeOnMinimum } from './agree-on-minimum.ts'
 import { firstFeatures, knownFeatures } from './known-features.ts'
 
 /**
- * Initializes a new cluster with its id, feature levels and first users. It is idempotent: repeating it with the same id
- * changes nothing.
+ * Initializes a new cluster with its id, feature levels and first users. It sets the cluster's `min.insync.replicas` to 2, unless
+ * that is set. It is idempotent: repeating it with the same id changes nothing.
  *
  * Refuses with INCONSISTENT_CLUSTER_ID if the cluster has another id, and with INVALID_UPDATE_VERSION for an unsupported level.
  */
@@ -38,6 +39,10 @@ export const beginCluster = command(
     for (const [name, featureLevel] of levels)
       if (featureLevel > 0 && name !== 'kraft.version') tx.features.set({ name, featureLevel })
     for (const user of users) tx.credentials.set(user)
+    // Stored, because leaders and controllers of every release must read the same value, and take a missing one for 1.
+    const minimum = { resourceType: ConfigResource.broker, resourceName: '', name: 'min.insync.replicas' }
+    if (tx.configs.get([minimum.resourceType, '', minimum.name]) === undefined)
+      tx.configs.set({ ...minimum, value: '2' })
     if ((levels.get('eligible.leader.replicas.version') ?? 0) > 0) agreeOnMinimum(tx)
     return undefined
   },

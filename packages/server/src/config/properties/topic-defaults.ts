@@ -59,9 +59,12 @@ export function readTopicDefaults(file: Properties): readonly TopicDefault[] {
   })
 }
 
+/** What `beginCluster` stores as `min.insync.replicas`, whatever the files say: 2, or 1 if a controller of release 0.13 leads. */
+const initialMinimums: ReadonlySet<string> = new Set(['1', '2'])
+
 /**
- * Stores the defaults that the cluster does not have yet. A stored value is never replaced, since an administrator may have set it; a
- * difference is logged.
+ * Stores the defaults that the cluster does not have yet, and replaces the initial `min.insync.replicas` while it has no topics. Any
+ * other stored value stays, since an administrator may have set it; a difference is logged.
  *
  * @throws CONFIG_INVALID if the controller refuses a value
  */
@@ -70,17 +73,18 @@ export async function storeTopicDefaults(
   defaults: readonly TopicDefault[],
   logger: Logger,
 ): Promise<void> {
+  // Read before the first command, during which a client can create a topic.
+  const isUnused = store.image.topics.size === 0
   for (const { name, value, origin } of defaults) {
     const stored = store.image.configs.get([ConfigResource.broker, '', name])?.value
-    // Initializing a cluster stores this value, whatever the files say.
-    const isInitial = name === 'min.insync.replicas' && stored === '1' && store.image.topics.size === 0
-    if (stored === undefined || (isInitial && value !== stored)) {
+    if (stored === value) continue
+    if (stored === undefined || (name === 'min.insync.replicas' && isUnused && initialMinimums.has(stored))) {
       const configs = [{ name, value, configOperation: ConfigOperation.set }]
       const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs }]
       const [result] = await store.execute.incrementalAlterConfigs({ resources })
       if (result !== undefined && 'error' in result)
         throw invalidProperties(`${origin} is invalid: ${result.message}`)
-    } else if (stored !== value) {
+    } else {
       const remedy = `quorate configs set cluster ${name}=${value}`
       logger.warn(
         {},
