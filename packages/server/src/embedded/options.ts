@@ -31,7 +31,7 @@ export interface StartKafkaOptions {
   readonly httpPort?: number
   /** Topics to create unless they exist. */
   readonly topics?: readonly (TopicOptions | string)[]
-  /** Cluster-wide broker configs, such as `{ 'num.partitions': 4, 'min.insync.replicas': 2 }`. */
+  /** Cluster-wide broker configs, such as `{ 'num.partitions': 4, 'min.insync.replicas': 2 }`. @default a new cluster has a `min.insync.replicas` of 1 */
   readonly configs?: Readonly<Record<string, boolean | number | string>>
   /** Passwords by user name. Clients must then log in with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. @default no authentication */
   readonly users?: Readonly<Record<string, string>>

@@ -12,20 +12,21 @@ const hashes = [
   { mechanism: ScramMechanism.sha512, hash: 'sha512', bytes: 64 },
 ] as const
 
+/**
+ * Lets a new cluster take writes as long as one replica runs. Its brokers share a process and a disk, so a second replica protects
+ * nothing, and tests stop any number of them.
+ */
+export function allowSoleReplicas(store: Store<Controller>): Promise<void> {
+  return setConfigs(store, { 'min.insync.replicas': 1 })
+}
+
 /** Writes the configs, users and topics of the options to a running cluster. @throws RefusedError with Kafka's code */
 export async function seedCluster(
-  { execute }: Store<Controller>,
+  store: Store<Controller>,
   { configs, users = {}, topics, logger }: ClusterOptions,
 ): Promise<void> {
-  const changes = entriesOf(configs).map(({ name, value }) => ({
-    name,
-    value,
-    configOperation: ConfigOperation.set,
-  }))
-  if (changes.length > 0) {
-    const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs: changes }]
-    assertAccepted('set the configs', ...(await execute.incrementalAlterConfigs({ resources })))
-  }
+  const { execute } = store
+  await setConfigs(store, configs)
   for (const [name, password] of Object.entries(users)) {
     for (const { mechanism, hash, bytes } of hashes) {
       const salt = new Uint8Array(randomBytes(32))
@@ -45,6 +46,17 @@ export async function seedCluster(
     ...topicWarnings(topics),
   ])
     logger.warn({ code: 'CONFIG_WITHOUT_EFFECT' }, warning)
+}
+
+async function setConfigs({ execute }: Store<Controller>, configs: ClusterOptions['configs']): Promise<void> {
+  const changes = entriesOf(configs).map(({ name, value }) => ({
+    name,
+    value,
+    configOperation: ConfigOperation.set,
+  }))
+  if (changes.length === 0) return
+  const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs: changes }]
+  assertAccepted('set the configs', ...(await execute.incrementalAlterConfigs({ resources })))
 }
 
 function entriesOf(configs: ClusterOptions['configs']): { name: string; value: string }[] {
