@@ -101,7 +101,7 @@ export interface BrokerOptions<
   readonly controlledShutdownTimeoutMs?: number
   /** Receives the gauges that `brokerMetrics` lists. @default none */
   readonly metrics?: BrokerMetrics
-  /** A pino logger, or one with the same methods. @default only BROKER_CATCH_UP_FAILED, BROKER_DISK_OUTDATED, BROKER_MIN_ISR_UNSET, BROKER_NOT_SERVING, BROKER_SESSION_MISMATCH, BROKER_SHARD_BUSY and BROKER_STORAGE_FAILED are reported, as process warnings */
+  /** A pino logger, or one with the same methods. @default only BROKER_CATCH_UP_FAILED, BROKER_DISK_OUTDATED, BROKER_NOT_SERVING, BROKER_SESSION_MISMATCH, BROKER_SHARD_BUSY and BROKER_STORAGE_FAILED are reported, as process warnings */
   readonly logger?: Logger
   /** @default systemClock */
   readonly clock?: Clock
@@ -171,7 +171,6 @@ export interface ParsedBrokerOptions
 const alwaysReported = [
   'BROKER_CATCH_UP_FAILED',
   'BROKER_DISK_OUTDATED',
-  'BROKER_MIN_ISR_UNSET',
   'BROKER_NOT_SERVING',
   'BROKER_SESSION_MISMATCH',
   'BROKER_SHARD_BUSY',
