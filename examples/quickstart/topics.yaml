@@ -14,7 +14,6 @@ spec:
   config:
     retention.ms: 259200000
     compression.type: zstd
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -28,7 +27,6 @@ spec:
   config:
     retention.ms: 259200000
     compression.type: zstd
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -41,7 +39,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 604800000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -80,7 +77,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -94,7 +90,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
     unclean.leader.election.enable: false
 ---
 apiVersion: kafka.strimzi.io/v1beta2
@@ -122,7 +117,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
     max.message.bytes: 2097152
     min.compaction.lag.ms: 3600000
 ---
@@ -152,7 +146,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
     min.cleanable.dirty.ratio: 0.1
 ---
 apiVersion: kafka.strimzi.io/v1beta2
@@ -166,7 +159,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 7776000000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -216,7 +208,6 @@ spec:
   replicas: 3
   config:
     retention.ms: -1
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -255,7 +246,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 604800000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -270,7 +260,6 @@ spec:
   config:
     cleanup.policy: compact,delete
     retention.ms: 2592000000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -295,7 +284,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 1209600000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -308,7 +296,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 7776000000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -321,7 +308,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 2592000000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -334,7 +320,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 31536000000
-    min.insync.replicas: 2
 ---
 # Orders: the system of record. Everything downstream begins here.
 apiVersion: kafka.strimzi.io/v1beta2
@@ -348,7 +333,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 604800000
-    min.insync.replicas: 2
     unclean.leader.election.enable: false
     message.timestamp.type: LogAppendTime
 ---
@@ -363,7 +347,6 @@ spec:
   replicas: 3
   config:
     retention.ms: -1
-    min.insync.replicas: 2
     unclean.leader.election.enable: false
     segment.bytes: 1073741824
 ---
@@ -378,7 +361,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
     unclean.leader.election.enable: false
     min.cleanable.dirty.ratio: 0.2
 ---
@@ -393,7 +375,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 31536000000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -406,7 +387,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 31536000000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -419,7 +399,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
 ---
 # Payments. Audited: nothing is deleted for seven years.
 apiVersion: kafka.strimzi.io/v1beta2
@@ -433,7 +412,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 220924800000
-    min.insync.replicas: 2
     unclean.leader.election.enable: false
 ---
 apiVersion: kafka.strimzi.io/v1beta2
@@ -447,7 +425,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 220924800000
-    min.insync.replicas: 2
     unclean.leader.election.enable: false
 ---
 apiVersion: kafka.strimzi.io/v1beta2
@@ -461,7 +438,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 220924800000
-    min.insync.replicas: 2
     unclean.leader.election.enable: false
 ---
 apiVersion: kafka.strimzi.io/v1beta2
@@ -475,7 +451,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 220924800000
-    min.insync.replicas: 2
     unclean.leader.election.enable: false
 ---
 apiVersion: kafka.strimzi.io/v1beta2
@@ -490,7 +465,6 @@ spec:
   config:
     retention.ms: 2592000000
     max.message.bytes: 1048576
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -503,7 +477,6 @@ spec:
   replicas: 3
   config:
     retention.ms: -1
-    min.insync.replicas: 2
     unclean.leader.election.enable: false
     message.timestamp.type: LogAppendTime
 ---
@@ -531,7 +504,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 31536000000
-    min.insync.replicas: 2
 ---
 # Stock and warehouses.
 apiVersion: kafka.strimzi.io/v1beta2
@@ -545,7 +517,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 2592000000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -558,7 +529,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
     delete.retention.ms: 86400000
 ---
 apiVersion: kafka.strimzi.io/v1beta2
@@ -572,7 +542,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 172800000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -597,7 +566,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 604800000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -610,7 +578,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 604800000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -667,7 +634,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -720,7 +686,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
     max.compaction.lag.ms: 604800000
     delete.retention.ms: 86400000
 ---
@@ -736,7 +701,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
     max.compaction.lag.ms: 604800000
     delete.retention.ms: 86400000
 ---
@@ -765,7 +729,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 94694400000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -778,7 +741,6 @@ spec:
   replicas: 3
   config:
     retention.ms: -1
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -804,7 +766,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 259200000
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -926,7 +887,6 @@ spec:
   config:
     retention.ms: -1
     retention.bytes: -1
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -939,7 +899,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -952,7 +911,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -977,7 +935,6 @@ spec:
   replicas: 3
   config:
     retention.ms: 31536000000
-    min.insync.replicas: 2
     unclean.leader.election.enable: false
 ---
 apiVersion: kafka.strimzi.io/v1beta2
@@ -991,7 +948,6 @@ spec:
   replicas: 3
   config:
     cleanup.policy: compact
-    min.insync.replicas: 2
     segment.bytes: 16777216
 ---
 apiVersion: kafka.strimzi.io/v1beta2
@@ -1021,4 +977,3 @@ spec:
   config:
     retention.ms: 7776000000
     max.message.bytes: 1048576
-    min.insync.replicas: 2

@@ -3,8 +3,6 @@ import { Again, command, refuse, table } from '@quorate/store'
 import { z } from 'zod'
 
 export const sessionTimeoutMs = 4_000
-/** A write needs this many replicas in the ISR. */
-const minInSync = 2
 
 /** Short, so that a replacement is quick to watch. In production it must exceed a restart; the default is five minutes. */
 const replaceAfterMs = 15_000
@@ -16,10 +14,9 @@ const indexes = table(200, { name: z.string(), shards: z.int().min(1) }, { key: 
 
 const createIndex = command(
   { ...controller.createTopics.uses, indexes },
-  { ...indexes.fields, replicas: z.int().min(minInSync) },
+  { ...indexes.fields, replicas: z.int().min(2) },
   (tx, { replicas, ...index }) => {
-    const configs = [{ name: 'min.insync.replicas', value: String(minInSync) }]
-    const topic = { name: index.name, numPartitions: index.shards, replicationFactor: replicas, configs }
+    const topic = { name: index.name, numPartitions: index.shards, replicationFactor: replicas }
     const created = controller.createTopics(tx, { topics: [topic] })
     if (created instanceof Again) throw new Error('one topic never takes several steps')
     for (const result of created.topics) if ('error' in result) return refuse(result.error, result)
