@@ -138,6 +138,7 @@ t.test("if the follower's fetch finds the other copy damaged too, both stay on d
 
 t.test('a salvaged copy that was set aside returns if the leader is gone for good', async (t) => {
   const cluster = await withRecords(t, [11, 12])
+  await cluster.configure({ 'min.insync.replicas': 1 })
   cluster.separate(11)
   await cluster.damage(11, 'read')
   await read(cluster)

@@ -9,9 +9,9 @@ const keyOf = (cluster: RecordCluster) => `${cluster.id.topicId}-0`
 const logOf = (cluster: RecordCluster, id: number, suffix = '') =>
   cluster.storages.get(id)!.open(keyOf(cluster) + suffix)
 
-/** Broker 11 leads. */
+/** Broker 11 leads. Unless `configs` says otherwise, one replica is enough for a write. */
 async function written(t: Test, ids: number[], configs: Parameters<RecordCluster['configure']>[0] = {}) {
-  const cluster = await RecordCluster.create(t, ids, configs, {}, sessionMs)
+  const cluster = await RecordCluster.create(t, ids, { 'min.insync.replicas': 1, ...configs }, {}, sessionMs)
   for (const record of ['a', 'b']) ok(await cluster.append([record]))
   return cluster
 }

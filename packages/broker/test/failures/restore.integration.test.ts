@@ -12,7 +12,7 @@ t.test('a log that the metadata has removed is deleted at the next start', async
 
 for (const canRename of [true, false])
   t.test(`new controllers keep the logs, and adopt the newest (rename: ${canRename})`, async (t) => {
-    const old = await RecordCluster.create(t, [11, 12])
+    const old = await RecordCluster.create(t, [11, 12], { 'min.insync.replicas': 1 })
     ok(await old.append(['a']))
     await old.stop(11)
     await old.untilLeader(12)
@@ -57,7 +57,7 @@ t.test('a log with a newer epoch than the metadata is not written before the epo
 })
 
 t.test('held partitions stop waiting for a broker that is unregistered', async (t) => {
-  const cluster = await RecordCluster.create(t, [11, 12])
+  const cluster = await RecordCluster.create(t, [11, 12], { 'min.insync.replicas': 1 })
   ok(await cluster.append(['a']))
   await cluster.stop(11)
   await cluster.clock.settle(cluster.execute.holdPartitions({ restoredAt: null, partitions: [cluster.id] }))

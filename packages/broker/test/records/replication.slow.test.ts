@@ -107,7 +107,10 @@ t.test('a broker with wiped storage is not elected, and one that only crashed is
 })
 
 t.test("after an unclean election, a replica adopts the new leader's log", async (t) => {
-  const cluster = await RecordCluster.create(t, [11, 12], { 'unclean.leader.election.enable': true })
+  const cluster = await RecordCluster.create(t, [11, 12], {
+    'unclean.leader.election.enable': true,
+    'min.insync.replicas': 1,
+  })
   ok(await cluster.append(['a']))
   await cluster.kill(12)
   for (const text of ['b', 'c', 'd']) ok(await cluster.append([text]))

@@ -221,7 +221,7 @@ t.test(
 t.test(
   'a failed read is an error; a failed write also stops the broker, and a follower takes over',
   async (t) => {
-    const cluster = await RecordCluster.create(t, [11, 12])
+    const cluster = await RecordCluster.create(t, [11, 12], { 'min.insync.replicas': 1 })
     ok(await cluster.append(['a']))
     const log = await cluster.storages.get(11)!.open(`${cluster.id.topicId}-0`)
     log.read = () => Promise.reject(new Error('EIO'))

@@ -10,6 +10,7 @@ for (const [side, brokerId] of [
 ] as const)
   t.test(`a ${side} throttle slows a replica that catches up, and none in the ISR`, async (t) => {
     const cluster = await RecordCluster.create(t, [11, 12], {
+      'min.insync.replicas': 1,
       [`${side}.replication.throttled.replicas`]: `0:${brokerId}`,
     })
     const setRate = (value: string): Promise<unknown> => {

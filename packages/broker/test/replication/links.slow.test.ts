@@ -23,7 +23,7 @@ async function open(t: Test, link: Link, partitions = 1): Promise<RecordCluster>
     brokerIds: [11, 12],
   }))
   await cluster.clock.settle(cluster.execute.createTopics({ topics: [{ name: 't', assignments }] }))
-  await cluster.configure({ 'max.message.bytes': 8 * kib * kib })
+  await cluster.configure({ 'max.message.bytes': 8 * kib * kib, 'min.insync.replicas': 1 })
   await cluster.until(() => cluster.replicas(11).status(partitionOf(cluster, partitions - 1)) !== undefined)
   return cluster
 }

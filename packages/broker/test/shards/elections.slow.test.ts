@@ -4,6 +4,7 @@ import t from 'tap'
 import { openOwnData } from './own-data.ts'
 
 const newDisk = (id: number) => ({ logDirs: [`new-${id}`] })
+const one = { 'min.insync.replicas': '1' }
 const two = { 'min.insync.replicas': '2' }
 
 t.test('an unclean election prefers an original replica to the targets of a move', async (t) => {
@@ -47,7 +48,7 @@ for (const hasEligibleLeaders of [true, false])
     t.test(
       `a last leader on an empty disk waits for ${name}${hasEligibleLeaders ? '' : ', without ELR'}`,
       async (t) => {
-        const system = await openOwnData(t)
+        const system = await openOwnData(t, one)
         const { cluster, run, store, start, stop, partition } = system
         const featureUpdates = [
           {
@@ -75,6 +76,7 @@ t.test(
   async (t) => {
     for (const isUnclean of [true, false]) {
       const { start, stop, partition } = await openOwnData(t, {
+        ...one,
         'unclean.leader.election.enable': String(isUnclean),
       })
       await stop(13, 12, 11)

@@ -5,6 +5,7 @@ import t from 'tap'
 import type { DeltaPublisher } from '../../src/index.ts'
 import { openOwnData } from './own-data.ts'
 
+const one = { 'min.insync.replicas': '1' }
 const two = { 'min.insync.replicas': '2' }
 
 /** A publisher and reader that fails or hangs from `begin` to `end`. */
@@ -134,7 +135,7 @@ t.test('a loss is reported although the replica is resumed first, and the report
 })
 
 t.test('a last leader that has lost its data is not elected over a replica that is behind', async (t) => {
-  const { cluster, clock, run, stop, partition } = await openOwnData(t)
+  const { cluster, clock, run, stop, partition } = await openOwnData(t, one)
   await stop(13, 12)
   const broker = cluster.broker(11)
   await run(broker.suspend(partition()))

@@ -78,7 +78,10 @@ t.test(
 )
 
 t.test('an unclean truncation below the high watermark reopens transactions too', async (t) => {
-  const cluster = await RecordCluster.create(t, [11, 12], { 'unclean.leader.election.enable': true })
+  const cluster = await RecordCluster.create(t, [11, 12], {
+    'unclean.leader.election.enable': true,
+    'min.insync.replicas': 1,
+  })
   const committed = await manyAborts(cluster, 140)
   const [producer, { logEndOffset }] = [new TestProducer(cluster, 2), cluster.status()!]
   ok(await producer.send(['b']))
