@@ -43,6 +43,8 @@ export async function withBrokers<Result>(
     directory: scratch.path,
     nodes: 3,
     hasSeparateController: true,
+    // Kafka's default, for both systems.
+    properties: { 'min.insync.replicas': 1 },
   }
   await using cluster = await ProcessCluster.format(options)
   cluster.start()

@@ -18,7 +18,12 @@ export async function runSuite(
   only: RegExp,
 ): Promise<Results> {
   mkdirSync(directory, { recursive: true })
-  const properties = { 'transaction.state.log.num.partitions': 4, ...(await suite.properties(directory)) }
+  const properties = {
+    // The suites are written for Kafka's default.
+    'min.insync.replicas': 1,
+    'transaction.state.log.num.partitions': 4,
+    ...(await suite.properties(directory)),
+  }
   await using cluster = await ProcessCluster.format({ server, directory, nodes: 3, properties })
   cluster.start()
   await cluster.settled()

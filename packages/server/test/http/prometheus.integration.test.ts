@@ -118,11 +118,12 @@ t.test(
       'QuorateBrokerFenced',
       'QuorateHangingTransaction',
       'QuorateNodeDown',
+      'QuorateUnderMinIsrPartitions',
       'QuorateUnderReplicatedPartitions',
     ]
     // The nodes report the broker's absence as a problem only after a while.
     const specific = async () => (await firing()).filter((name) => name !== 'QuorateNodeProblem')
-    await eventually('four alerts fire', async () => (await specific()).length >= expected.length)
+    await eventually('five alerts fire', async () => (await specific()).length >= expected.length)
     t.same(new Set(await specific()), new Set(expected))
   },
 )
