@@ -7,6 +7,9 @@ import { adoptedOutput } from '../../src/admin/kept-logs/adopt.ts'
 import { brokers, type Cluster, openCluster } from './node-cluster.ts'
 import { run } from './quorate.ts'
 
+/** Either replica takes writes alone, so that the other can fall behind. */
+const twoReplicas = ['--replication-factor', '2', '--config', 'min.insync.replicas=1']
+
 /** What the metadata will forget: a topic, producer ids, leader epochs, and that broker 11 lacks the last record. */
 async function writeHistory(cluster: Cluster): Promise<void> {
   await cluster.admin(
@@ -41,7 +44,7 @@ t.test('messages survive a restore, and a topic that the backup lacks can be ado
   await using cluster = await openCluster(t, [1])
   const backup = join(cluster.root, 'metadata.backup')
   await cluster.start(1, ...brokers)
-  await cluster.admin('topics', 'create', 'orders', '--replication-factor', '2')
+  await cluster.admin('topics', 'create', 'orders', ...twoReplicas)
   await cluster.admin('backup', backup)
   await writeHistory(cluster)
   await cluster.stop(1)
@@ -73,7 +76,7 @@ t.test('messages survive a recovery from a controller that had fallen behind', a
   await using cluster = await openCluster(t, [1, 2])
   const copy = join(cluster.root, 'behind')
   await cluster.start(1, 2, ...brokers)
-  await cluster.admin('topics', 'create', 'orders', '--replication-factor', '2')
+  await cluster.admin('topics', 'create', 'orders', ...twoReplicas)
   await cluster.stop(1)
   await cp(cluster.data(1), copy, { recursive: true })
   await cluster.start(1)
@@ -100,7 +103,7 @@ t.test('messages survive a recovery from a controller that had fallen behind', a
 t.test('new controllers get the topics back from the logs and the old metadata of a broker', async (t) => {
   await using cluster = await openCluster(t, [1])
   await cluster.start(1, ...brokers)
-  await cluster.admin('topics', 'create', 'orders', '--replication-factor', '2', '--partitions', '3')
+  await cluster.admin('topics', 'create', 'orders', ...twoReplicas, '--partitions', '3')
   await writeHistory(cluster)
   await cluster.stop(1)
 

@@ -27,12 +27,12 @@ async function begin(t: Test) {
     warnings,
     createTopic: () => execute.createTopics({ topics: [{ name: 'orders' }] }),
     stored: (name: string) => store.image.configs.get([ConfigResource.broker, '', name])?.value,
-    setMinimum(value: string) {
+    setMinimum: (value: string) => {
       const configs = [{ name: minimum, value, configOperation: ConfigOperation.set }]
       const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs }]
       return execute.incrementalAlterConfigs({ resources })
     },
-    startWith(file: Record<string, string>) {
+    startWith: (file: Record<string, string>) => {
       const defaults = Object.entries(file).map(([name, value]) => ({ name, value, origin: name }))
       return storeTopicDefaults(store, defaults, logger)
     },
