@@ -33,6 +33,10 @@ t.test('records, offsets and group membership survive the loss of their brokers'
   t.equal((await produce(producer, 't', batchOf(['a', 'b']))).error, 'NONE')
   const coordinatorId = (await producer.request(api.FindCoordinator, { key: 'g' }, 3)).nodeId
   using before = await connect(kafka, coordinatorId)
+  // The coordinator can learn of the new topic later than the broker that has named it.
+  await until(
+    async () => (await before.request(api.OffsetFetch, { groupId: 'g', topics: null }, 7)).errorCode === 0,
+  )
   const protocols = [{ name: 'range', metadata: Buffer.from('m') }]
   const join = { groupId: 'g', sessionTimeoutMs: 60_000, protocolType: 'consumer', protocols }
   const { memberId, generationId } = await before.request(api.JoinGroup, join, 3)
