@@ -11,7 +11,15 @@ const patience = { timeoutMs: 30_000 }
 t.test('a broker follows the metadata while its disk is too full for records', async (t) => {
   await using cluster = await openCluster(t, [1])
   await cluster.start(1, ...brokers)
-  await cluster.admin('topics', 'create', 'orders', '--replication-factor', '2')
+  await cluster.admin(
+    'topics',
+    'create',
+    'orders',
+    '--replication-factor',
+    '2',
+    '--config',
+    'min.insync.replicas=1',
+  )
   await cluster.send('orders', 'a')
   const { leader } = await cluster.partition('orders')
   const { statfs } = fs
