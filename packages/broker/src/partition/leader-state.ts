@@ -1,6 +1,7 @@
 import type { Offset } from '@quorate/base'
 import { assertInvariant } from '@quorate/base/internal'
 import { OfflineDirectory } from '@quorate/controller'
+import { isBelowMinimum } from '@quorate/controller/internal'
 import type { Partition } from '../delta-applier/local-partitions.ts'
 
 /** The metadata of a partition that its leader acts on. */
@@ -8,7 +9,7 @@ export type LedPartition = Pick<
   Partition,
   'isr' | 'leader' | 'leaderEpoch' | 'leaderRecoveryState' | 'partitionEpoch' | 'replicas'
 > &
-  Partial<Pick<Partition, 'directories'>>
+  Partial<Pick<Partition, 'addingReplicas' | 'directories' | 'eligibleLeaderReplicas' | 'removingReplicas'>>
 
 /** What a leader's decisions depend on beside its own state. */
 export interface LeaderFacts {
@@ -119,8 +120,7 @@ export class LeaderState {
   }
 
   isUnderMinIsr(minInsyncReplicas: number): boolean {
-    const { isr, replicas } = this.#partition
-    return isr.length < Math.min(minInsyncReplicas, replicas.length)
+    return isBelowMinimum(this.#partition, minInsyncReplicas)
   }
 
   /** The lowest start offset in the ISR, given the leader's own. */

@@ -1,6 +1,6 @@
 import { type Clock, errorCode, type Logger, sleep } from '@quorate/base'
 import { raceSignal } from '@quorate/base/internal'
-import { rooms, takesCopyReports } from '@quorate/controller/internal'
+import { isBelowMinimum, rooms, takesCopyReports } from '@quorate/controller/internal'
 import { splitBatches } from '@quorate/kafka-protocol'
 import type { ControllerChannel } from '../controller-channel.ts'
 import type { CopyRoom } from '../failures/copy-room.ts'
@@ -166,8 +166,7 @@ export class BalancerCopies {
 
   /** Below the minimum, the partition refuses writes until a copy has caught up. This is the leader's rule. */
   #mayPause(replica: Replica): boolean {
-    const { isr, replicas } = replica.partition
-    return replica.isBalancerCopy && isr.length >= Math.min(replica.config.minInsyncReplicas, replicas.length)
+    return replica.isBalancerCopy && !isBelowMinimum(replica.partition, replica.config.minInsyncReplicas)
   }
 }
 

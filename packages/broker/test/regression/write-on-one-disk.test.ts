@@ -70,3 +70,21 @@ t.test('a shard with one replica takes writes, also while it gets more', async (
   await clock.settle(system.increment(11, 'b'))
   t.equal(system.valueOn(11), 'ab')
 })
+
+t.test(
+  'a partition with one replica takes writes while it gets more, until an added one is eligible',
+  async (t) => {
+    const cluster = await RecordCluster.create(t, [11])
+    for (const id of [12, 13]) await cluster.startBroker(id).then(() => cluster.stop(id))
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: brokers }] }]
+    await cluster.clock.settle(cluster.execute.alterPartitionReassignments({ topics }))
+    await cluster.clock.advance(100)
+    ok(await cluster.append(['a']))
+    await cluster.startBroker(12)
+    await cluster.untilIsr(11, 12)
+    await cluster.stop(12)
+    await cluster.untilIsr(11)
+    t.same(cluster.partition.eligibleLeaderReplicas, [12])
+    t.match(await cluster.append(['b']), { error: 'NOT_ENOUGH_REPLICAS' })
+  },
+)
