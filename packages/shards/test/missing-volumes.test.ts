@@ -1,5 +1,6 @@
 // Virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { Cluster, type ClusterOptions, shard } from './support/cluster.ts'
 import { crashAll, electUncleanly, mount, readOf, stopAll } from './support/volumes.ts'
@@ -128,3 +129,26 @@ t.test('a deleted topic leaves no marks', async (t) => {
   await controller.execute.deleteTopics({ topics: [{ name: 'marks' }] })
   t.equal(marks(), 0)
 })
+
+t.test(
+  'a volume is not awaited once a sole replica that is getting more has written without it',
+  async (t) => {
+    const cluster = await Cluster.open(t, { assignments: [[11]] })
+    await cluster.write(1, 'a')
+    await cluster.stop(13)
+    await cluster.move(ids)
+    await until(() => cluster.partition.isr.length === 2, { timeoutMs: 10_000 })
+    await cluster.kill(12)
+    const volume = mount(cluster, 12)
+    await cluster.launch(12).then(() => cluster.network.partition(['server-12'], ['server-11']))
+    await cluster.servers.get(12)!.service.broker.ready()
+    await cluster.write(1, 'b')
+    await stopAll(cluster, 11, 12)
+    cluster.network.heal()
+    mount(cluster, 12, volume)
+    await cluster.start(12, 13)
+    t.match(await readOf(cluster), /has no leader: waiting for broker 11/)
+    await cluster.start(11)
+    t.equal(await readOf(cluster), 'a0 b0')
+  },
+)

@@ -64,7 +64,7 @@ for (const hasEligibleLeaders of [true, false])
         t.equal(partition().leader, -1)
         t.match(
           waitingOf(cluster.image, partition()).message,
-          /broker 11 may have none.*original disk.*unclean/,
+          /broker 11 has started on another disk; start it on the disk that it last had in sync.*unclean/,
         )
         await remedy(system)
         t.equal(partition().leader, leader)

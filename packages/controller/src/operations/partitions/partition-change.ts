@@ -1,6 +1,7 @@
 import type { NewRow } from '@quorate/store'
 import { isInDoubt } from '../../state/comparison.ts'
 import type { Emptiness } from '../../state/emptiness.ts'
+import { isBelowMinimum } from '../../state/minimum-isr.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 import type { PartitionChange } from '../../state/partitions.ts'
@@ -88,11 +89,18 @@ export function partitionChange(
   // Under a leader, a replica in doubt catches up like any other.
   const staysEligible = (id: number): boolean =>
     !isr.includes(id) && (leader === -1 || !isInDoubt(before, id))
+  // The election may have made the ISR large enough to commit records that the other replicas lack.
   const mayCommit = isUnclean || isr.length >= rules.minInsyncReplicas
   const known =
     rules.hasEligibleLeaders || isr.length === 0 ? lastKnown(before, leader, rules) : before.lastKnownElr
+  const eligibleLeaderReplicas = mayCommit ? [] : eligible.filter(staysEligible)
+  // A leader also commits below the minimum while a reassignment adds the replicas that it lacks.
+  const isStopped = (): boolean =>
+    leader === -1 || isBelowMinimum({ ...assignment, isr, eligibleLeaderReplicas }, rules.minInsyncReplicas)
   const awaited =
-    emptiness && rules.hasEligibleLeaders && !mayCommit ? completeOnMissingDisks(before, emptiness) : []
+    emptiness && rules.hasEligibleLeaders && !mayCommit && isStopped()
+      ? completeOnMissingDisks(before, emptiness)
+      : []
   return changed(before, {
     // Start a new leader epoch, so that a removed replica stops following this leader.
     leader: leader === before.leader && !isRemoved ? undefined : leader,
@@ -100,8 +108,7 @@ export function partitionChange(
     replicas: assignment.replicas,
     removingReplicas: assignment.removingReplicas,
     addingReplicas: assignment.addingReplicas,
-    // The election may have made the ISR large enough to commit records that the other replicas lack.
-    eligibleLeaderReplicas: mayCommit ? [] : eligible.filter(staysEligible),
+    eligibleLeaderReplicas,
     lastKnownElr:
       awaited.length === 0
         ? known
