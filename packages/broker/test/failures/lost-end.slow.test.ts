@@ -42,6 +42,8 @@ for (const [what, lose] of Object.entries(losses))
         await cluster.clock.advance(2_000)
         t.equal(cluster.partition.leader, -1)
         for (const id of [11, 12]) await cluster.startBroker(id)
+        // With that minimum, the missing disk may have records that no other has.
+        if (what === 'has an empty disk' && minIsr === 1) await cluster.giveUpStorage(13)
         await cluster.untilIsr(11, 12, 13)
         t.same([await cluster.consume(), await cluster.stored(13)], [records, records])
       },
@@ -69,7 +71,7 @@ t.test('a broker warns that its storage is new', async (t) => {
   t.notMatch(cluster.warned.join(), /storage is new/)
   cluster.storages.delete(11)
   await cluster.startBroker(11)
-  t.match(cluster.warned.join(), /storage is new.*records .* are lost/)
+  t.match(cluster.warned.join(), /storage is new.*stop the broker and mount it/)
 })
 
 t.test('a broker deletes no log that its storage has only found', async (t) => {

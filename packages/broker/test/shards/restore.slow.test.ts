@@ -52,10 +52,8 @@ t.test(
     t.match(await own.failed, { code: 'BROKER_METADATA_RESTORED', details: { restoredAt: store.restoredAt } })
 
     const reopen = async (restoredAt: number) => {
-      const label = {
-        read: () => ({ directoryId: 'b', brokerId: 12, clusterId: 'shop', restoredAt }),
-        write: () => t.fail(),
-      }
+      let stored: brokers.DiskLabel = { directoryId: 'b', brokerId: 12, clusterId: 'shop', restoredAt }
+      const label = { read: () => stored, write: (next: brokers.DiskLabel) => (stored = next) }
       return opened.add(
         await brokers.openShardServer({ ...optionsOf(12), label, copy: async () => t.fail() }),
       )
@@ -64,6 +62,7 @@ t.test(
     t.notOk(calls.some(([id]) => id === 12))
     const server = await reopen(store.restoredAt)
     await server.broker.ready()
+    t.same(store.image.brokers.get(12)!.logDirs, ['b'])
     t.equal(await server.read([...store.image.partitions][0]!, () => 'served'), 'served')
   },
 )

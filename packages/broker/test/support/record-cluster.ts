@@ -1,5 +1,7 @@
+import assert from 'node:assert/strict'
 import { silentLogger } from '@quorate/base'
 import { ConfigOperation, ConfigResource, type ControllerSettings } from '@quorate/controller'
+import { waitingOf } from '@quorate/controller/internal'
 import { encodeBatch, type NewBatchHeader, readRecords } from '@quorate/kafka-protocol'
 import { rpcClient, type RpcServer, serveRpc } from '@quorate/transport'
 import type { MemoryNetwork } from '@quorate/transport-memory'
@@ -159,6 +161,22 @@ export class RecordCluster extends TestCluster {
 
   stop(id: number): Promise<void> {
     return this.clock.settle(this.process(id).close())
+  }
+
+  /** Follows the message of a partition that waits for the storage which the broker `id` has lost. */
+  async giveUpStorage(id: number): Promise<void> {
+    await this.clock.advance(2_000)
+    assert.equal(this.partition.leader, -1)
+    const { message } = waitingOf(this.image, this.partition)
+    if (message.includes('--election-type unclean')) {
+      await this.clock.settle(this.execute.electLeaders({ election: 'unclean', topicPartitions: null }))
+      return
+    }
+    assert.match(message, new RegExp(`stop broker ${id}, and run quorate brokers unregister ${id} `))
+    await this.stop(id)
+    await this.clock.settle(this.execute.unregisterBroker({ brokerId: id }))
+    await this.until(() => this.partition.leader !== -1)
+    await this.startBroker(id)
   }
 
   faults(id: number): StorageFaults {

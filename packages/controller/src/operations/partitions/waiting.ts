@@ -92,13 +92,13 @@ function waitingForDisks(
   view: ClusterView,
   partition: Partition,
   brokers: readonly number[],
-  { isRegistered }: PartitionRules,
+  rules: PartitionRules,
 ): Waiting {
   const isCopy = (id: number): boolean => currentDisk(view, view.brokers.get(id))?.isCopy === true
   const diskOf = (id: number): string =>
     `broker ${id} has started on ${isCopy(id) ? 'an older copy of its disk' : 'another disk'}`
   const empty = emptyOf(view, partition).map(({ brokerId }) => brokerId)
-  const registered = partition.replicas.filter(isRegistered)
+  const registered = partition.replicas.filter(rules.isRegistered)
   const behind = registered.filter((id) => !empty.includes(id))
   const kept = behind.length > 0 ? behind : registered.filter(isCopy)
   const away = kept.every((id) => !isActive(view, id)) ? kept : []
@@ -106,7 +106,11 @@ function waitingForDisks(
   const outcome =
     kept.length > 0 ? `keeps only the data of broker ${kept.join(' or ')}` : 'elects an empty replica'
   const whom = brokers.length === 1 ? 'it' : 'one of them'
-  const otherwise = `${first}run ${uncleanElection} (electLeaders with election 'unclean'), which ${outcome}`
+  // An unclean election compares no logs.
+  const otherwise =
+    behind.length > 1 && isCompared(partition.replicas, brokers[0]!, rules)
+      ? `stop ${named(brokers)}, and ${giveUp(brokers, partition, rules)}`
+      : `${first}run ${uncleanElection} (electLeaders with election 'unclean'), which ${outcome}`
   return waitFor(
     brokers,
     `: ${brokers.map(diskOf).join(', and ')}; start ${whom} on the disk that it last had in sync, or ${otherwise}`,
