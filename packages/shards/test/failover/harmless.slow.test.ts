@@ -114,8 +114,8 @@ for (const [gapMs, restarted] of [
         await servers.write('last')
         t.same(await servers.read(), ['first', 'last'])
       }
-      // A server that has left the ISR needs a few round trips to rejoin it.
-      t.ok(times[1]! <= times[0]! + 50, `${times[1]} ms against ${times[0]} ms`)
+      // A server that has left the ISR rejoins it after a backoff, whose jitter is up to 100 ms.
+      t.ok(times[1]! <= times[0]! + 100, `${times[1]} ms against ${times[0]} ms`)
     },
   )
 
