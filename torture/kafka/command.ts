@@ -35,7 +35,7 @@ offset, or two owners of a partition.`,
 export const kafkaPowerCuts = defineCampaign({
   name: 'kafka --power-cuts',
   help: `Crashes all brokers during writes, and keeps one away.
-Fails if an acknowledged record is lost, or if a partition with enough intact replicas gets no leader.`,
+Fails if an acknowledged record is lost, if a disk counts as an older copy, or if a partition with enough intact replicas gets no leader.`,
   flags: {
     ...flags,
     previous: text('FILE', undefined, 'the program of the last release, which some brokers run'),

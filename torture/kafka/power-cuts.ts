@@ -107,6 +107,9 @@ export async function runPowerCuts(
       `interrupted: ${writes}; away: ${away}; ${led} of ${models.length} partitions had a leader, ${required.length} required`,
     )
   }
+  for (const id of ids)
+    if ((await cluster.output(id)).includes('BROKER_DISK_OUTDATED'))
+      violations.push(`broker ${id} has taken its complete storage for an older copy`)
   const records = models.reduce((sum, { acknowledged }) => sum + acknowledged.size, 0)
   return { figures: { ...figures, 'records acknowledged': records }, violations }
 }

@@ -1,5 +1,5 @@
 // Runs a definition on real processes: `faults`, `disks` (which mounts small file systems, and so needs root), `size`, `level`, `heap`,
-// or `upgrade PATH` with an installed checkout of the last release.
+// or `upgrade PATH` and `crashes PATH` with an installed checkout of the last release.
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
@@ -79,6 +79,28 @@ const campaigns: Record<string, () => Promise<void>> = {
       console.log(`${name}:`, seen, byNumber, `in ${Math.round(performance.now() - startMs)} ms`)
       assert.deepEqual(seen.errors, {})
     }
+  },
+
+  async crashes() {
+    const folder = resolve(process.argv[3]!, 'packages/shards/test/built-in/processes')
+    const { underWrites, replace, healed, servers, voter } = await deploy(root, stack, { folder })
+    const disks = () => ids.map((id) => voter.image.brokers.get(id)!.logDirs)
+    const before = disks()
+    const restarts = await underWrites(async () => {
+      for (let round = 0; round < 10; round++) for (const id of ids) await replace(id, 'SIGTERM')
+    }, 5)
+    console.log('ten rolling restarts, of which the first upgrades:', restarts)
+    const crashes = await underWrites(async () => {
+      for (let round = 0; round < 50; round++) {
+        // The first stamp of a change comes a session timeout after it.
+        await sleep(round % 2 === 0 ? randomInt(2_000) : randomInt(8_500, 9_500))
+        await Promise.all(Array.from(servers.values(), (server) => server.kill('SIGKILL')))
+        await Promise.all(Array.from(servers.values(), (server) => server.start()))
+        await healed()
+      }
+    }, 5)
+    console.log('50 crashes of all servers:', crashes)
+    assert.deepEqual(disks(), before, 'a disk that counts as an older copy gets a new id')
   },
 
   async heap() {
