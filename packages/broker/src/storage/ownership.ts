@@ -29,7 +29,7 @@ export interface Claim extends StampingProcess {
 export interface ClaimResult {
   /** Whether the storage holds everything that the registered process acknowledged. */
   readonly isIntact: boolean
-  /** For the registration; absent if the stamp could not be stored. */
+  /** For the registration; absent if the stamp could not be stored, unless the storage replaces another. */
   readonly disk: StampedDisk | undefined
   readonly history: DiskHistory | undefined
 }
@@ -52,14 +52,14 @@ type KeepUnknownLogs = () => Promise<boolean>
  * Every acknowledged write is durable, so storage that the registered process used has lost nothing, however that process ended.
  * Any other storage (new, wiped, or an older copy) makes the restart unclean, and so does one that is still in doubt.
  *
- * @throws BROKER_STORAGE_MISMATCH, BROKER_STORAGE_FAILED
+ * @throws BROKER_STORAGE_MISMATCH, BROKER_STORAGE_FAILED; LOG_DISK_FULL, which is retriable, if the storage cannot store a new id
  */
-export function claimStorage(
+export async function claimStorage(
   storage: PartitionStorage,
   claim: Claim,
   ports: ClaimPorts,
 ): Promise<ClaimResult> {
-  return withOwner(storage, async (log, owner) => {
+  const result = await withOwner(storage, async (log, owner) => {
     const { clusterId, brokerId } = claim
     if (owner !== undefined && (owner.clusterId !== clusterId || owner.brokerId !== brokerId))
       throw new BrokerError(
@@ -85,20 +85,32 @@ export function claimStorage(
     // After a restore, the logs are compared whatever they are.
     const isReplacement = !isKnown && claim.hadStorage && !claim.isRestored && history.id !== previousId
     const disk = { ...stampOf(history), ...(isReplacement && { replaces: previousId }) }
-    const unstamped = { disk: isReplacement ? disk : undefined, history: undefined }
-    if (!((isKnown && !claim.isRestored) || (await ports.keep()))) return { ...unstamped, isIntact: false }
+    const isKept = (isKnown && !claim.isRestored) || (await ports.keep())
     // The registered id stays, in case this process ends before it has registered.
-    const incarnationIds = isIntact ? [registered, claim.incarnationId] : [claim.incarnationId]
+    const used = isIntact ? [registered, claim.incarnationId] : [claim.incarnationId]
+    // Storage that does not name this process makes the next one decide again which logs to keep.
+    const incarnationIds = isKept ? used : (owner?.incarnationIds ?? [])
     try {
       await log.write({ checkpoint: encodeOwner({ clusterId, brokerId, incarnationIds, history }) })
-      await doubt?.clear()
+      if (isKept) await doubt?.clear()
     } catch (error) {
       // A broker with a full disk must start, so that records can be deleted. Its next restart counts as unclean.
       if (errorCode(error) !== 'LOG_DISK_FULL') throw error
-      return { ...unstamped, isIntact, history }
+      const stored = checked.stamps.at(-1)
+      // Under an id that it has not stored, it would take records, and be another disk at its next start.
+      if (stored === undefined && (isNew || isReplacement)) return undefined
+      return {
+        isIntact: isIntact && isKept,
+        disk: isReplacement ? { ...disk, ...stored } : undefined,
+        history,
+      }
     }
-    return { isIntact, disk, history }
+    return { isIntact: isIntact && isKept, disk, history }
   })
+  if (result !== undefined) return result
+  const message =
+    'the partition storage is too full to store its id; free some space on it, or mount its volume'
+  throw Object.assign(new Error(message), { code: 'LOG_DISK_FULL' })
 }
 
 /** Stores a later stamp of the process that has claimed the storage. @throws BROKER_STORAGE_FAILED */

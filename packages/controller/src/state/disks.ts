@@ -17,13 +17,16 @@ export const stampedDisk = z.object({
   isCopy: z.boolean(),
   /** At a registration of Kafka's storage: the storage that the previous process used, if that was another one. */
   replaces: id.optional(),
+  /** The process whose stamp it is, if the disk was too full for one of the registering process. */
+  incarnationId: id.optional(),
 })
 
 /** @internal */
 export type StampedDisk = Row<typeof stampedDisk.shape>
 
 /** With the registration of the process that has stamped it. */
-export interface RecordedDisk extends StampedDisk, Pick<Broker, 'brokerEpoch' | 'incarnationId'> {}
+export interface RecordedDisk
+  extends Omit<StampedDisk, 'incarnationId'>, Pick<Broker, 'brokerEpoch' | 'incarnationId'> {}
 
 /** By broker id; the disk that it used last comes last. */
 const disks: BalancerRows<readonly RecordedDisk[]> = new BalancerRows('disks')
@@ -47,7 +50,12 @@ export function recordDisk(
   if (own !== undefined && own.count >= disk.count) return
   // A server that keeps starting without its volume must not displace the record of that volume.
   const earlier = all.filter((known) => known.id !== disk.id && known.count > 0).slice(-maxEarlierDisks)
-  const recorded = { ...disk, replaces: own?.replaces ?? disk.replaces, brokerEpoch, incarnationId }
+  const recorded = {
+    ...disk,
+    replaces: own?.replaces ?? disk.replaces,
+    brokerEpoch,
+    incarnationId: disk.incarnationId ?? incarnationId,
+  }
   disks.set(tx, brokerId, [...earlier, recorded])
 }
 

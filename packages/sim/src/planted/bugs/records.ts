@@ -111,7 +111,7 @@ export const recordBugs: readonly PlantedBug[] = [
   }),
   bug('reports a wiped disk as intact', {
     file: 'storage/ownership.ts',
-    find: 'return { isIntact, disk, history }',
+    find: 'return { isIntact: isIntact && isKept, disk, history }',
     replace: 'return { isIntact: true, disk: { ...disk, replaces: undefined }, history }',
   }),
   bug('does not report the replicas that a discarded write has touched', {
