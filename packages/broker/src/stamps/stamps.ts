@@ -40,7 +40,7 @@ export function isOutdated({ id, stamps }: DiskHistory, { recorded }: StampingPr
   )
 }
 
-/** Adds the first stamp of a process. @param hasData - whether a disk without stamps may have data */
+/** Adds the first stamp of a process. @param hasData - whether an earlier process may have written to the disk */
 export function withProcess(history: DiskHistory, process: StampingProcess, hasData: boolean): DiskHistory {
   const { incarnationId, registeredIncarnationId, recorded } = process
   const needed = [recorded.find(({ id }) => id === history.id)?.incarnationId, registeredIncarnationId]
@@ -49,7 +49,8 @@ export function withProcess(history: DiskHistory, process: StampingProcess, hasD
     .filter(
       (stamp, index, all) => needed.includes(stamp.incarnationId) || index >= all.length - recentProcesses,
     )
-  const count = history.stamps.at(-1)?.count ?? Number(hasData)
+  // The controller forgets a disk whose count is 0, and the last process may have ended before it could stamp its changes.
+  const count = Math.max(history.stamps.at(-1)?.count ?? 0, Number(hasData))
   return { ...history, stamps: [...earlier, { incarnationId, count }] }
 }
 

@@ -11,7 +11,7 @@ const id = z.string().max(249)
 /** A disk, and the newest stamp that is durable on it. */
 export const stampedDisk = z.object({
   id,
-  /** The number of stamps that changes have caused; 0 for a disk that has never changed. */
+  /** The number of stamps that changes have caused; 0 only for a new disk, until its first stamp or restart. */
   count: z.int().min(0),
   /** It began as an older copy of another disk, so its empty replicas may have data. */
   isCopy: z.boolean(),
