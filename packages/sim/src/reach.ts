@@ -303,6 +303,15 @@ const recordReachNames = [
   'replicasDamaged',
   'partitionDisksWiped',
   'imagesStalled',
+  'allBrokersStopped',
+  'startsOnCopies',
+  'startsOnNewDisks',
+  'disksReturned',
+  'disksAwaited',
+  'stampsSlowed',
+  'stampsRefused',
+  'stampsFailed',
+  'stampsCut',
 ] as const
 
 /** What happens with transactions and KIP-848 groups. */

@@ -136,6 +136,8 @@ export type Rule =
   | 'committed records do not change'
   | 'no committed record is lost'
   | 'intact in-sync replicas lead after a power cut'
+  | 'only a copy is taken for an old disk'
+  | 'a partition leads again when a complete disk returns'
   | 'no record is duplicated'
   | 'a fetch session agrees with its client'
   | 'records keep their order'

@@ -1,7 +1,8 @@
-import { errorCode } from '@quorate/base'
+import { errorCode, type Logger, silentLogger } from '@quorate/base'
 import type { Broker, BrokerOptions, DeltaPublisher } from '@quorate/broker'
 import type { Controller, ControllerImage } from '@quorate/controller'
 import type { Store } from '@quorate/store'
+import { check } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import { PartitionDisk } from './partition-disk.ts'
 import { peerChannel } from './peer-channel.ts'
@@ -20,8 +21,8 @@ export class BrokerDisks {
   readonly minInsyncReplicas: number
   /** The last process of each node. */
   readonly members = new Map<number, Member>()
-  /** The nodes whose next process finds no partitions. */
-  readonly toWipe = new Set<number>()
+  /** By node: another disk for its next process. */
+  readonly toMount = new Map<number, PartitionDisk>()
   readonly #options: ApplicationOptions
   readonly #weather: Weather
   readonly #onImage: (image: ControllerImage) => void
@@ -42,19 +43,25 @@ export class BrokerDisks {
     const { monitor, fetchTimeoutMs } = this.#options
     const { id, directoryId } = host.node
     const last = this.members.get(id)
-    const isWiped =
-      last !== undefined &&
-      (this.toWipe.delete(id) || last.directoryId !== directoryId || this.#weather.wipesDisk())
+    const isWiped = last !== undefined && (last.directoryId !== directoryId || this.#weather.wipesDisk())
     if (isWiped) monitor.reach.partitionDisksWiped += 1
-    const disk = last === undefined || isWiped ? new PartitionDisk(this.#options, this.#weather) : last.disk
+    const disk = this.toMount.get(id) ?? (last === undefined || isWiped ? this.newDisk() : last.disk)
+    this.toMount.delete(id)
+    const warn: Logger['warn'] = (fields) => {
+      const isWrong = (fields as { code?: string }).code === 'BROKER_DISK_OUTDATED' && !disk.isCopy
+      monitor.check(() =>
+        check(!isWrong, 'only a copy is taken for an old disk', () => `broker ${id} has no copy`),
+      )
+    }
     this.members.set(id, { host, store, broker, disk, directoryId })
     const watch: DeltaPublisher = { name: 'elections', publish: ({ image }) => this.#onImage(image) }
     return {
       publishers: [watch],
+      logger: { ...silentLogger, warn },
       minRetryBackoffMs: fetchTimeoutMs / 20,
       maxRetryBackoffMs: fetchTimeoutMs / 2,
       replication: {
-        storage: disk.mount(host.clock),
+        storage: disk.mount(host.clock, () => broker()?.brokerEpoch !== undefined),
         connect: peerChannel(host, broker, this.#weather),
         replicaLagTimeMaxMs: this.#replicaLagTimeMaxMs,
         replicaFetchWaitMs: Math.ceil(fetchTimeoutMs / 4),
@@ -62,6 +69,10 @@ export class BrokerDisks {
         compactionIntervalMs: 5 * fetchTimeoutMs,
       },
     }
+  }
+
+  newDisk(): PartitionDisk {
+    return new PartitionDisk(this.#options, this.#weather)
   }
 
   /** The brokers whose processes exist. */

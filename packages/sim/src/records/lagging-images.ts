@@ -26,7 +26,7 @@ export function laggingImages(options: ApplicationOptions): Application {
         const { leader, replicas } = random.pick(partitions)
         const id = leader >= 0 && random.chance(0.8) ? leader : random.pick(replicas)
         const hasCopies = partitions.every(({ isr }) => isr.some((other) => other !== id))
-        if (hasCopies && random.chance(0.7)) plane.disks.toWipe.add(id)
+        if (hasCopies && random.chance(0.7)) plane.disks.toMount.set(id, plane.disks.newDisk())
         const { node } = plane.disks.members.get(id)!.host
         node.kill()
         await node.start()

@@ -11,6 +11,11 @@ interface Write {
   readonly apply: () => Promise<void>
 }
 
+/** The log whose checkpoint has the stamps. */
+const ownerLog = 'owner'
+
+const failure = (code: string, message: string): Error => Object.assign(new Error(message), { code })
+
 /** The storage in memory accepts any name, but the one on disk does not. */
 function checkName(name: string): void {
   if (name.length > 255) throw new TypeError('the name of a log has at most 255 characters')
@@ -26,6 +31,14 @@ export class PartitionDisk {
   readonly doubted = new Set<string>()
   /** The logs whose last write was damaged, until the broker has registered again. */
   readonly damaged = new Set<string>()
+  /** The logs whose replica has been in the ISR or eligible on this disk. */
+  readonly electable = new Set<string>()
+  /** The number of processes that have used it. */
+  mounts = 0
+  /** It is an older copy, and no process has stamped it and registered. */
+  isCopy = false
+  /** The last stamp before the registration of its last process was stored. */
+  isStamped = false
   readonly #storage = memoryPartitionStorage()
   readonly #options: ApplicationOptions
   readonly #weather: Weather
@@ -42,8 +55,26 @@ export class PartitionDisk {
     return this.#inProgress.size > 0
   }
 
+  get isStamping(): boolean {
+    return this.#inProgress.values().some(({ name }) => name === ownerLog)
+  }
+
+  /** Another disk with what is durable now. */
+  async copy(): Promise<PartitionDisk> {
+    const copy = new PartitionDisk(this.#options, this.#weather)
+    copy.isCopy = true
+    for (const name of await this.#storage.names()) {
+      const [from, to] = [await this.#storage.open(name), await copy.#storage.open(name)]
+      const { startOffset, endOffset, epochs, checkpoint } = from
+      await to.write({ batches: await from.read(startOffset, Infinity) })
+      copy.logs.set(name, Object.assign(to, { startOffset, endOffset, epochs: [...epochs], checkpoint }))
+    }
+    return copy
+  }
+
   /** The storage of a new process, which ends with its clock. */
-  mount(clock: Clock): PartitionStorage {
+  mount(clock: Clock, isRegistered: () => boolean = () => false): PartitionStorage {
+    this.mounts += 1
     this.#recover()
     const doubt = (): PartitionStorage['doubt'] => this.#doubt
     const storage = this.#storage
@@ -57,7 +88,7 @@ export class PartitionDisk {
         await sleep(clock, this.#weather.diskMs())
         const log = await storage.open(name)
         this.logs.set(name, log)
-        return this.#slowed(name, log, clock)
+        return this.#slowed(name, log, clock, isRegistered)
       },
       rename: (from, to) => {
         checkName(to)
@@ -105,13 +136,14 @@ export class PartitionDisk {
     this.#doubt = { logs: isConfined ? logs : undefined, clear: async () => (this.#doubt = undefined) }
   }
 
-  #slowed(logName: string, log: PartitionLog, clock: Clock): PartitionLog {
+  #slowed(logName: string, log: PartitionLog, clock: Clock, isRegistered: () => boolean): PartitionLog {
     const { reach } = this.#options.monitor
     const slow: Partial<PartitionLog> = {
       write: async (change) => {
+        if (logName === ownerLog) return this.#stamp(clock, () => log.write(change), !isRegistered())
         if (change.batches !== undefined && this.#weather.isDiskFull()) {
           reach.partitionDisksFull += 1
-          throw Object.assign(new Error('the disk is full'), { code: 'LOG_DISK_FULL' })
+          throw failure('LOG_DISK_FULL', 'the disk is full')
         }
         if (change.truncateTo !== undefined) reach.replicasTruncated += 1
         const lastBatch = change.truncateTo === undefined ? change.batches?.at(-1) : undefined
@@ -132,7 +164,7 @@ export class PartitionDisk {
         // The next process can read the log again, as if it had been salvaged without loss.
         if (this.#weather.damagesLog() && !logName.includes('.')) {
           reach.replicasDamaged += 1
-          throw Object.assign(new Error('a batch fails its checksum'), { code: 'LOG_CORRUPT' })
+          throw failure('LOG_CORRUPT', 'a batch fails its checksum')
         }
         return log.read(from, maxBytes)
       },
@@ -145,16 +177,33 @@ export class PartitionDisk {
     })
   }
 
+  /** @param isClaim - it precedes the registration, where any failure but a full disk would stop the broker */
+  async #stamp(clock: Clock, apply: Write['apply'], isClaim: boolean): Promise<void> {
+    const { monitor, random, fetchTimeoutMs } = this.#options
+    const drawn = this.#weather.stampFault()
+    const fault = isClaim && (drawn === 'failed' || drawn === 'unconfirmed') ? undefined : drawn
+    if (isClaim) this.isStamped = fault !== 'full'
+    if (fault !== undefined)
+      monitor.reach[
+        fault === 'slow' ? 'stampsSlowed' : fault === 'full' ? 'stampsRefused' : 'stampsFailed'
+      ] += 1
+    if (fault === 'full') throw failure('LOG_DISK_FULL', 'the disk is full')
+    const stallMs = fault === 'slow' ? random() * 6 * fetchTimeoutMs : 0
+    if (fault !== 'failed') await this.#change(clock, ownerLog, apply, undefined, stallMs)
+    if (fault === 'failed' || fault === 'unconfirmed') throw failure('EIO', 'the write has failed')
+  }
+
   async #change(
     clock: Clock,
     name: string,
     apply: Write['apply'],
     appended?: Write['appended'],
+    stallMs = 0,
   ): Promise<void> {
     const write = { name, appended, apply }
     this.#doubt &&= { ...this.#doubt, logs: undefined }
     this.#inProgress.add(write)
-    await sleep(clock, this.#weather.diskMs())
+    await sleep(clock, stallMs + this.#weather.diskMs())
     this.#inProgress.delete(write)
     this.#last = write
     await apply()

@@ -5,7 +5,8 @@ import type { Application, ApplicationOptions, Stage, StagedNode } from '../clus
 import type { BrokerDisks } from './broker-disks.ts'
 import { logName, RecordPlane } from './record-plane.ts'
 
-interface Run {
+/** What a scripted run works with. */
+export interface Run {
   readonly options: ApplicationOptions
   readonly cluster: ClusterOfBrokers
   readonly disks: BrokerDisks

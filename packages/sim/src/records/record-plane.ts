@@ -3,6 +3,7 @@ import { type Controller, type ControllerImage, OfflineDirectory } from '@quorat
 import { doubtedReplicas } from '@quorate/controller/internal'
 import type { Store } from '@quorate/store'
 import type { BrokerExtension } from '../brokers/shared.ts'
+import { check } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import { type Balancing, drawBalancing } from './balancing.ts'
 import { BrokerDisks } from './broker-disks.ts'
@@ -16,9 +17,9 @@ import { Weather } from './weather.ts'
 export class RecordPlane implements BrokerExtension {
   readonly allowsCombinedNodes: boolean
   readonly disks: BrokerDisks
+  readonly weather: Weather
   readonly balancing: Balancing | undefined
   readonly #options: ApplicationOptions
-  readonly #weather: Weather
   readonly #operator: MoveOperator | undefined
   readonly #sessions: SessionWorkload
   readonly #workloads = new Map<string, PartitionWorkload>()
@@ -28,8 +29,8 @@ export class RecordPlane implements BrokerExtension {
   constructor(options: ApplicationOptions, faults: { readonly hasFaults: boolean }) {
     this.allowsCombinedNodes = faults.hasFaults
     this.#options = options
-    this.#weather = new Weather(options, faults)
-    this.disks = new BrokerDisks(options, this.#weather, (image) => this.#noteElections(image))
+    this.weather = new Weather(options, faults)
+    this.disks = new BrokerDisks(options, this.weather, (image) => this.#noteElections(image))
     this.#sessions = new SessionWorkload(options, this.disks)
     this.balancing = faults.hasFaults ? drawBalancing(options, this.disks) : undefined
     this.#operator = faults.hasFaults ? new MoveOperator(options, this.disks) : undefined
@@ -53,16 +54,17 @@ export class RecordPlane implements BrokerExtension {
     if (!isStepDue) return
     this.#nextStepMs = monitor.nowMs + (random() * fetchTimeoutMs) / 2
     const targets = this.disks.running()
-    this.#weather.tick(targets.map(({ host }) => host.node.id))
+    this.weather.tick(targets.map(({ host }) => host.node.id))
+    for (const partition of image.partitions) monitor.check(() => this.#checkLeader(image, partition))
     this.disks.createTopics(image)
-    this.balancing?.step(image, this.#weather.isCalm)
-    this.#operator?.step(image, this.#weather.isCalm)
-    for (const workload of this.#workloads.values()) workload.step(targets, this.#weather)
-    this.#sessions.step(image, [...this.#workloads.values()], this.#weather)
+    this.balancing?.step(image, this.weather.isCalm)
+    this.#operator?.step(image, this.weather.isCalm)
+    for (const workload of this.#workloads.values()) workload.step(targets, this.weather)
+    this.#sessions.step(image, [...this.#workloads.values()], this.weather)
   }
 
   missing(image: ControllerImage): string | undefined {
-    this.#weather.calm()
+    this.weather.calm()
     for (const partition of image.partitions) {
       const { isr, replicas } = partition
       const workload = this.#workloadOf(image, partition)
@@ -70,10 +72,19 @@ export class RecordPlane implements BrokerExtension {
       if (missing !== undefined && isr.length >= Math.min(this.disks.minInsyncReplicas, replicas.length))
         return missing
     }
-    const stuck = [...image.partitions].find((partition) => isStuckMove(image, partition))
+    const stuck = [...image.partitions].find((each) => isStuckMove(image, each) && !this.#isWiped(each))
     return stuck
       ? `${logName(stuck)} is being reassigned, and has no leader`
       : (this.#sessions.missingDeletion(image) ?? this.balancing?.missing(image))
+  }
+
+  /** Whether the disks of all its last complete replicas are gone for good, so that it must wait for an operator. */
+  #isWiped(partition: Partition): boolean {
+    const { replicas, isr, eligibleLeaderReplicas, lastKnownElr } = partition
+    const last = [...isr, ...eligibleLeaderReplicas, ...lastKnownElr].filter((id) => replicas.includes(id))
+    const hasDisk = (id: number): boolean =>
+      this.disks.members.get(id)!.disk.electable.has(logName(partition))
+    return last.length > 0 && !last.some(hasDisk)
   }
 
   #workloadOf(image: ControllerImage, partition: Partition): PartitionWorkload {
@@ -87,7 +98,7 @@ export class RecordPlane implements BrokerExtension {
 
   /** The controller elects uncleanly only when every replica with the committed records may have lost some. Without faults, none has. */
   #noteElections(image: ControllerImage): void {
-    if (!this.#weather.hasFaults) return
+    if (!this.weather.hasFaults) return
     for (const partition of image.partitions) {
       const committed = this.#workloads.get(logName(partition))?.committed
       if (partition.leaderRecoveryState === 0 || committed === undefined || committed.isUnclean) continue
@@ -120,6 +131,21 @@ export class RecordPlane implements BrokerExtension {
     this.#seen = image
   }
 
+  /** The current leader serves no empty or shortened log. @throws Violation */
+  #checkLeader(image: ControllerImage, partition: Partition): void {
+    const { topicId, partitionId, leader, leaderEpoch } = partition
+    const { committed, name } = this.#workloadOf(image, partition)
+    const broker = this.disks.members.get(leader)?.broker()
+    if (broker?.serving !== true || broker.partitions.get(topicId, partitionId)?.leaderEpoch !== leaderEpoch)
+      return
+    const { logEndOffset = Infinity } = broker.replicas!.status(partition) ?? {}
+    check(
+      committed.isUnclean || logEndOffset >= committed.endOffset,
+      'no committed record is lost',
+      () => `broker ${leader} serves ${name} up to ${logEndOffset}, and not ${committed.endOffset}`,
+    )
+  }
+
   /** Every replica that the controller may elect holds the committed records. */
   #checkReplicas(image: ControllerImage, partition: Partition): void {
     const { committed, verified } = this.#workloadOf(image, partition)
@@ -145,6 +171,7 @@ export class RecordPlane implements BrokerExtension {
       // The controller learns of a wiped disk when the broker registers.
       const brokerEpoch = image.brokers.get(id)?.brokerEpoch ?? -1
       if (!disk.brokerEpochs.has(brokerEpoch) || image.sweeps.get(id) !== undefined) continue
+      disk.electable.add(logName(partition))
       const log = disk.logs.get(logName(partition))
       const from = Math.max(log?.startOffset ?? 0, (verified.get(id) ?? 0) - 1)
       verified.set(id, endOffset)

@@ -3,6 +3,8 @@ import type { ApplicationOptions } from '../cluster/application.ts'
 /** The faults that concern only records: slow, full, damaged and wiped partition disks, and outages of replication alone. */
 export class Weather {
   readonly hasFaults: boolean
+  /** The share of the writes of stamps that have a fault. */
+  stampFaultRate: number
   readonly #options: ApplicationOptions
   readonly #syncMs: number
   readonly #stallRate: number
@@ -27,6 +29,7 @@ export class Weather {
     this.#lastWriteRate = rate(0, 0.3, 0.8)
     this.#wipeRate = rate(0, 0.1, 0.3)
     this.#outageRate = rate(0, 0.02, 0.06)
+    this.stampFaultRate = rate(0, 0, 0.2)
   }
 
   /** While the cluster is expected to settle, nothing fails and no new records are produced. */
@@ -47,6 +50,12 @@ export class Weather {
 
   isDiskFull(): boolean {
     return this.#happens(this.#fullRate)
+  }
+
+  /** A write that is `unconfirmed` fails after its effect. */
+  stampFault(): 'slow' | 'full' | 'failed' | 'unconfirmed' | undefined {
+    if (!this.#happens(this.stampFaultRate)) return undefined
+    return this.#options.random.pick(['slow', 'slow', 'full', 'failed', 'unconfirmed'] as const)
   }
 
   damagesLog(): boolean {

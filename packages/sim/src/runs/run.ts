@@ -11,6 +11,7 @@ import { handlers } from '../handlers/scenario.ts'
 import { laggingImages } from '../records/lagging-images.ts'
 import { powerCuts } from '../records/power-cuts.ts'
 import { records, undisturbedRecords } from '../records/records.ts'
+import { swappedDisks } from '../records/swapped-disks.ts'
 import { linkChoices, withLimitedLinks } from '../scenario/limited-links.ts'
 import { swarm, swarmOfLiar } from '../scenario/swarm.ts'
 import { registers } from '../registers/registers.ts'
@@ -73,9 +74,12 @@ export const applications = {
     application: records,
     configure: (seed) => {
       if (seed % 4 === 0) return { ...swarmOfPowerCuts(seed), application: powerCuts }
+      if (seed % 8 === 6) return { ...swarmOfPowerCuts(seed), application: swappedDisks }
       return seed % 8 === 2 ? { ...swarmOfPowerCuts(seed), application: laggingImages } : swarmOfRecords(seed)
     },
   },
+  /** Only the seeds of `records` that swap disks, for the injected bugs that need those. */
+  volumes: { application: swappedDisks, configure: swarmOfPowerCuts },
   transactions: { application: transactions, configure: swarmOfRecords },
   'records-lone-broker': runOf('lone-broker', undisturbedRecords),
   'records-between-brokers': runOf('between-brokers', undisturbedRecords),

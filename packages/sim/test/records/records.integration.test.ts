@@ -12,6 +12,11 @@ t.test('records survive each network partition', async (t) => {
   }
 })
 
+t.test('records survive starts on other disks', async (t) => {
+  const { reach } = await runScenario(6, applications.records)
+  t.ok(reach.batchesAcknowledged > 0 && reach.startsOnNewDisks + reach.startsOnCopies > 0)
+})
+
 t.test('a seed with records and all faults gives the same trace twice', async (t) => {
   t.same(await checkDeterminism(1, 1, 'records'), [])
 })

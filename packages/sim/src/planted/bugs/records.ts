@@ -7,6 +7,9 @@ const bug = (name: string, ...edits: readonly Edit[]): PlantedBug => ({
   edits,
 })
 
+/** One that only the seeds with swapped disks find. */
+const diskBug = (name: string, edit: Edit): PlantedBug => ({ ...bug(name, edit), application: 'volumes' })
+
 const leaderState = 'partition/leader-state.ts'
 const replicaLog = 'replicas/replica-log.ts'
 
@@ -114,6 +117,24 @@ export const recordBugs: readonly PlantedBug[] = [
     find: 'return { isIntact: isIntact && isKept, disk, history }',
     replace: 'return { isIntact: true, disk: { ...disk, replaces: undefined }, history }',
   }),
+  diskBug('ignores the recorded stamp', {
+    file: 'stamps/stamps.ts',
+    find: 'if (last === undefined) return false',
+    replace: 'return false',
+  }),
+  diskBug('records a stamp before it is durable', {
+    file: 'stamps/stamper.ts',
+    find: 'await this.#write(history)',
+    replace: 'this.#write(history).catch(() => undefined)',
+  }),
+  {
+    ...diskBug('elects a replica on new storage', {
+      file: 'operations/partitions/waiting.ts',
+      find: 'if (awaitedDisks(view, partition).length > 0) return []',
+      replace: '',
+    }),
+    package: 'controller',
+  },
   bug('does not report the replicas that a discarded write has touched', {
     file: 'failures/discarded-write.ts',
     find: 'touched.size === 0',
