@@ -1,4 +1,4 @@
-import { waitingOf } from '@quorate/controller/internal'
+import { emptyOf, waitingOf } from '@quorate/controller/internal'
 import t, { type Test } from 'tap'
 import { memoryPartitionStorage, type PartitionStorage } from '../../src/index.ts'
 import { decodeOwner, encodeOwner } from '../../src/storage/owner-record.ts'
@@ -96,7 +96,10 @@ for (const replicas of [[11], ids])
       await world.restartOn(11, undefined)
       t.match(await world.waiting(), /^waiting for broker/, 'also after another start without it')
       await world.restartOn(11, volumes.get(11))
-      t.same(await world.healed(), Array(replicas.length).fill(records))
+      t.same(
+        await world.healed(),
+        replicas.map(() => records),
+      )
     })
 
 t.test('an unclean election prefers an older copy to new storage', async (t) => {
@@ -154,9 +157,26 @@ t.test(
     const process = { ...identity, listeners: [], features, logDirs, previousBrokerEpoch: brokerEpoch }
     await cluster.clock.settle(cluster.execute.registerBroker({ ...process, hasLockedLogDirs: true }))
     const log = await cluster.storages.get(11)!.open('owner')
-    const owner = { ...decodeOwner(log.checkpoint!), incarnationIds: ['earlier'], history: undefined }
-    await log.write({ checkpoint: encodeOwner(owner) })
+    const owner = { ...decodeOwner(log.checkpoint!), incarnationIds: ['earlier'] }
+    const history = { id: '', isCopy: false, stamps: [] }
+    // Those empty stamps take nine bytes.
+    await log.write({ checkpoint: encodeOwner({ ...owner, history }).subarray(0, -9) })
     await world.startAll()
     t.same([await world.healed(), world.outdated()], [[records], 0])
   },
 )
+
+t.test('a replica on new storage stays empty after the logs have been compared', async (t) => {
+  const world = await written(t)
+  const { cluster } = world
+  const volumes = await world.stopAll()
+  cluster.storages.clear()
+  await world.startAll()
+  cluster.separate(11)
+  await world.restartOn(12, volumes.get(12))
+  await cluster.untilIsr(12, 13)
+  t.same(
+    emptyOf(cluster.image, cluster.partition).map(({ brokerId }) => brokerId),
+    [11],
+  )
+})

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { isActive } from '../../state/activity.ts'
 import { cluster } from '../../state/cluster.ts'
 import { doubtedReplicas, lacksCompleteReplica } from '../../state/comparison.ts'
+import { emptyOf, storeEmpty } from '../../state/emptiness.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 import { changePartition, completeReassignment } from '../partitions/change-partition.ts'
@@ -129,6 +130,7 @@ function resume(tx: Tx<typeof parts>, partition: Partition, reports: readonly Lo
   if (isr.length === 0) return false
   // The newest log may still lack committed records, so this counts as an unclean election.
   const isUnclean = lacksCompleteReplica(partition) || doubtedReplicas(partition).length > 0
+  const empty = emptyOf(tx, partition)
   tx.partitions.set({
     ...partition,
     isr: isUnclean || newest.isSalvaged ? [isr[0]!] : isr,
@@ -149,6 +151,7 @@ function resume(tx: Tx<typeof parts>, partition: Partition, reports: readonly Lo
     ),
   })
   const { topicId, partitionId } = partition
+  if (empty.length > 0) storeEmpty(tx, [topicId, partitionId], empty)
   completeReassignment(tx, tx.partitions.get([topicId, partitionId])!, rulesByTopic(tx)(topicId))
   return true
 }
