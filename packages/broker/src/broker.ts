@@ -262,6 +262,7 @@ export class ClusterBroker implements Broker {
         if (this.#hasLostOrigin) throw metadataRestored(restoredAt)
       },
       label: this.#disk,
+      stampLater: () => (this.#disk ?? this.#records!).stamper.changed(),
       storage: replication && {
         claim: (given) => this.#records!.claimStorage(given),
         hasKeptLogs: () => this.#records!.replicas.keptLogs.list().length > 0,

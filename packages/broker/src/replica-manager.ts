@@ -79,6 +79,7 @@ const stallCheckIntervalMs = 1_000
 export class ReplicaManager {
   readonly replicas: Replicas
   readonly sessions: FetchSessions
+  readonly stamper: Stamper
   readonly failures: LocalFailures
   readonly #options: ReplicaManagerOptions
   readonly #closing = new AbortController()
@@ -90,7 +91,6 @@ export class ReplicaManager {
   readonly #fetchers: ReplicaFetchers
   readonly #coordinators: Coordinators
   readonly #maintenance: Maintenance
-  readonly #stamper: Stamper
   #maintaining: Promise<unknown> | undefined
 
   constructor(options: ReplicaManagerOptions) {
@@ -99,7 +99,7 @@ export class ReplicaManager {
     const maxBatchBytes = Math.min(largestBatchBytes, maxPayloadBytes(maxFrameBytes))
     const logger = limitProblems(options.logger, clock)
     const storage = withIndexLogs(options.storage)
-    this.#stamper = new Stamper({ ...options, logger }, (history) => stampStorage(options.storage, history))
+    this.stamper = new Stamper({ ...options, logger }, (history) => stampStorage(options.storage, history))
     const buffer = new WriteBuffer(options.maxBufferedBytes)
     const memory = memoryBudget(options.memoryBudgetBytes)
     const work = new RecordWork(clock, memory.decompressed, options.maxDecompressedBytes)
@@ -143,7 +143,7 @@ export class ReplicaManager {
       isAway: (id) => isAway(set.image, id),
       onWritten: (usesReserve) => {
         if (!usesReserve) failures.disk.written()
-        this.#stamper.changed()
+        this.stamper.changed()
       },
       onDiskFull: (error) => failures.disk.refused(error),
       onDamage: (replica, error) => failures.repairs.begin(replica, error),
@@ -278,9 +278,9 @@ export class ReplicaManager {
     const { aside } = this.failures
     // After the first registration the logs are in use, and the replicas see what the metadata does to them.
     const keep = async (): Promise<boolean> => !claim.isFirst || keepUnknownLogs(aside, store.image, brokerId)
-    return this.#stamper.claim(async () => {
+    return this.stamper.claim(async () => {
       await this.#confineDoubt(claim)
-      return claimStorage(storage, claim, { keep, stamper: this.#stamper, random, logger })
+      return claimStorage(storage, claim, { keep, stamper: this.stamper, random, logger })
     })
   }
 
@@ -295,10 +295,10 @@ export class ReplicaManager {
     this.#closing.abort(new Error('the broker is stopping'))
     this.sessions.close()
     this.failures.close()
-    await Promise.allSettled([this.#stamper.idle(), this.#maintaining])
+    await Promise.allSettled([this.stamper.idle(), this.#maintaining])
     await this.#maintenance.idle()
     await this.#set.close()
-    await Promise.all([this.#fetchers.close(), this.#coordinators.close(), this.#stamper.close(isOrderly)])
+    await Promise.all([this.#fetchers.close(), this.#coordinators.close(), this.stamper.close(isOrderly)])
   }
 
   /** Limits the storage's doubt to the replicas concerned, if it can. It precedes the claim, because a write would widen the doubt. */

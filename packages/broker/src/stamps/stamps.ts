@@ -43,12 +43,13 @@ export function isOutdated({ id, stamps }: DiskHistory, { recorded }: StampingPr
 /** Adds the first stamp of a process. @param hasData - whether an earlier process may have written to the disk */
 export function withProcess(history: DiskHistory, process: StampingProcess, hasData: boolean): DiskHistory {
   const { incarnationId, registeredIncarnationId, recorded } = process
-  const needed = [recorded.find(({ id }) => id === history.id)?.incarnationId, registeredIncarnationId]
+  const needed = new Set([
+    recorded.find(({ id }) => id === history.id)?.incarnationId,
+    registeredIncarnationId,
+  ])
   const earlier = history.stamps
     .filter((stamp) => stamp.incarnationId !== incarnationId)
-    .filter(
-      (stamp, index, all) => needed.includes(stamp.incarnationId) || index >= all.length - recentProcesses,
-    )
+    .filter((stamp, index, all) => needed.has(stamp.incarnationId) || index >= all.length - recentProcesses)
   // The controller forgets a disk whose count is 0, and the last process may have ended before it could stamp its changes.
   const count = Math.max(history.stamps.at(-1)?.count ?? 0, Number(hasData))
   return { ...history, stamps: [...earlier, { incarnationId, count }] }
@@ -57,7 +58,7 @@ export function withProcess(history: DiskHistory, process: StampingProcess, hasD
 /** Raises the count of the process that has the disk. */
 export function withChange(history: DiskHistory): DiskHistory {
   const { incarnationId, count } = history.stamps.at(-1)!
-  return { ...history, stamps: history.stamps.with(-1, { incarnationId, count: count + 1 }) }
+  return { ...history, stamps: [...history.stamps.slice(0, -1), { incarnationId, count: count + 1 }] }
 }
 
 /** What the controller records, once `history` is durable. */

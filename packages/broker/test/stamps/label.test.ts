@@ -1,7 +1,7 @@
 import { silentLogger } from '@quorate/base'
 import { disksOf } from '@quorate/controller/internal'
 import t, { type Test } from 'tap'
-import type { DiskLabel, LabelStorage } from '../../src/index.ts'
+import type { DiskLabel, LabelStorage } from '../../src/shards/disk-label.ts'
 import { Counters } from '../shards/counters.ts'
 import { sessionTimeoutMs } from '../shards/sharded-system.ts'
 
@@ -23,7 +23,7 @@ async function open(t: Test) {
     codes: () => warnings.map(({ code }) => code),
     recorded: () => disksOf(cluster.image, 11).at(-1)!.count,
     /** Crashes the server, and starts it with other callbacks. */
-    async restart(label: Partial<LabelStorage> = {}) {
+    restart: async (label: Partial<LabelStorage> = {}) => {
       await system.kill(11)
       await system.start(11, { label: { read, write: (next) => (disk.label = next), ...label } })
       await clock.settle(cluster.broker(11).ready())

@@ -97,9 +97,9 @@ function waitingForDisks(
   const isCopy = (id: number): boolean => currentDisk(view, view.brokers.get(id))?.isCopy === true
   const diskOf = (id: number): string =>
     `broker ${id} has started on ${isCopy(id) ? 'an older copy of its disk' : 'another disk'}`
-  const empty = emptyOf(view, partition).map(({ brokerId }) => brokerId)
+  const empty = new Set(emptyOf(view, partition).map(({ brokerId }) => brokerId))
   const registered = partition.replicas.filter(rules.isRegistered)
-  const behind = registered.filter((id) => !empty.includes(id))
+  const behind = registered.filter((id) => !empty.has(id))
   const kept = behind.length > 0 ? behind : registered.filter(isCopy)
   const away = kept.every((id) => !isActive(view, id)) ? kept : []
   const first = away.length > 0 ? `start broker ${away.join(' or ')}, and then ` : ''
