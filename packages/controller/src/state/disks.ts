@@ -15,7 +15,10 @@ export const stampedDisk = z.object({
   count: z.int().min(0),
   /** It began as an older copy of another disk, so its empty replicas may have data. */
   isCopy: z.boolean(),
-  /** At a registration of Kafka's storage: the storage that the previous process used, if that was another one. */
+  /**
+   * At a registration of Kafka's storage: the storage that the previous process used, if that was another one. For a shard server, the
+   * controller sets it to the disk of the previous registration.
+   */
   replaces: id.optional(),
   /** The process whose stamp it is, if the disk was too full for one of the registering process. */
   incarnationId: id.optional(),

@@ -9,6 +9,7 @@ import { type Broker, endPoint, supportedFeature } from '../../state/brokers.ts'
 import { comparisonLevel } from '../../state/comparison.ts'
 import { recordDisk, stampedDisk } from '../../state/disks.ts'
 import { heartbeats } from '../../state/heartbeats.ts'
+import { servesShards } from '../../state/isr-confirmation.ts'
 import { goOn, sweep } from './sweep.ts'
 
 const request = {
@@ -84,7 +85,9 @@ export const registerBroker = ({ sessionTimeoutMs, partitionsInTurn }: Settings)
       fenced: isSame ? old.fenced : !goesOn,
       inControlledShutdown: isSame && old.inControlledShutdown,
     })
-    if (disk !== undefined) recordDisk(tx, tx.brokers.get(brokerId)!, disk)
+    const previous =
+      servesShards(rest) && old?.logDirs.length === 1 ? { replaces: old.logDirs[0]! } : undefined
+    if (disk !== undefined) recordDisk(tx, tx.brokers.get(brokerId)!, { ...disk, ...previous })
     tx.heartbeats.set(brokerId, {
       // A registration without any heartbeat can be replaced immediately.
       atMs: goesOn ? at.up : isSame && heard ? heard.atMs : -Infinity,
