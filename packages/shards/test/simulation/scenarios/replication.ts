@@ -28,6 +28,8 @@ async function restartAloneOnOldDisk(context: Context, leader: number): Promise<
 export const replication: Scenarios = {
   /** The new leader has counted one follower as equal when it adopts the write of the other. */
   idleAdoption: {
+    // With a small `recentBytes`, one long mark makes the snapshot necessary.
+    needs: { limits: {} },
     async run(context, leader, [next, third]) {
       const { run, system, counts } = context
       await orphan(context, leader)
