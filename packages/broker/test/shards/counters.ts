@@ -1,18 +1,17 @@
-import { silentLogger, sleep } from '@quorate/base'
+import { type Logger, silentLogger, sleep } from '@quorate/base'
 import { raceSignal } from '@quorate/base/internal'
 import {
-  type DiskLabel,
+  BrokerError,
   openShardServer,
   type ShardFollower,
   type ShardServer,
   type ShardServerOptions,
 } from '../../src/index.ts'
 import { type ClusterOptions, TestCluster } from '../support/cluster.ts'
-import { sessionTimeoutMs, ShardedSystem } from './sharded-system.ts'
+import { sessionTimeoutMs, ShardedSystem, type Volume } from './sharded-system.ts'
 
 /** A counter is a text with one character for each increment, so that a lost or repeated one shows. */
-interface Disk {
-  label?: DiskLabel
+interface Disk extends Volume {
   readonly counters: Map<number, string>
 }
 
@@ -24,7 +23,8 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
   /** Awaited at the start of each copy. */
   copying: (from: number, follower: ShardFollower) => unknown = () => undefined
   readonly #serverOptions: Partial<ShardServerOptions>
-  readonly #hangs = new Map<number, PromiseWithResolvers<void>>()
+  /** Each resolves with whether its writes are dropped. */
+  readonly #hangs = new Map<number, PromiseWithResolvers<boolean>>()
 
   constructor(cluster: TestCluster, serverOptions: Partial<ShardServerOptions> = {}) {
     super(cluster)
@@ -60,18 +60,18 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
   async start(id: number, more: Partial<ShardServerOptions> = {}) {
     const disk: Disk = this.disks.getOrInsertComputed(id, () => ({ counters: new Map() }))
     const { counters } = disk
+    const warn: Logger['warn'] = (fields) => {
+      if (Reflect.get(fields, 'code') === 'BROKER_DISK_OUTDATED') this.labels?.takenForOld(id, disk)
+    }
     await this.cluster.start(id, {
       open: async ({ logDirs: _logDirs, ...options }) => {
         const server = await openShardServer({
           ...options,
-          logger: silentLogger,
+          logger: { ...silentLogger, warn },
           maxLagMs: 600,
           label: {
             read: () => disk.label,
-            write: (label) => {
-              disk.label = label
-              return this.labelling()
-            },
+            write: (label) => this.writeLabel(id, disk, label),
           },
           publishers: [
             {
@@ -103,10 +103,10 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
 
   /** The server's writes wait, in any role, until the returned function is called or the server is killed. */
   hang(id: number) {
-    const hang = this.#hangs.getOrInsertComputed(id, () => Promise.withResolvers<void>())
+    const hang = this.#hangs.getOrInsertComputed(id, () => Promise.withResolvers<boolean>())
     return () => {
       if (this.#hangs.get(id) === hang) this.#hangs.delete(id)
-      hang.resolve()
+      hang.resolve(false)
     }
   }
 
@@ -119,6 +119,20 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
     const killed = super.kill(id)
     this.hang(id)()
     return killed
+  }
+
+  async crash(machines: readonly number[]) {
+    for (const id of machines) {
+      this.labels?.kill(id)
+      this.cluster.network.kill(this.cluster.process(id).host)
+      void this.servers.get(id)!.close({ controlled: false })
+      this.#hangs.get(id)?.resolve(true)
+    }
+    for (const id of machines) await this.kill(id)
+  }
+
+  sizeOf({ counters }: Disk) {
+    return [...counters.values()].join('').length
   }
 
   increment(id: number, mark: string, shard = 0, signal?: AbortSignal) {
@@ -147,7 +161,11 @@ export class Counters extends ShardedSystem<ShardServer, Disk> {
   }
 
   #write<Result>(id: number, write: () => Result) {
-    return this.#hangs.get(id)?.promise.then(write) ?? write()
+    const afterHang = (isDropped: boolean) => {
+      if (isDropped) throw new BrokerError('BROKER_CLOSED', 'the power is cut', {})
+      return write()
+    }
+    return this.#hangs.get(id)?.promise.then(afterHang) ?? write()
   }
 
   /** A request that has left arrives, however late, at whichever process then has the follower's id. */

@@ -7,11 +7,40 @@ export function urlOf(file: string): URL {
 
 const leader = 'src/shards/shard-leader.ts'
 const follower = 'src/shards/local-shards.ts'
-const label = 'src/shards/disk-label.ts'
+const label = 'src/shards/labelled-disk.ts'
 const application = 'test/shards/counters.ts'
+const stamper = 'src/stamps/stamper.ts'
+
+/** Those of decisions 103 and 104. Every layer leaves them out. */
+export const diskDuties: Record<string, Edit> = {
+  'compare the recorded stamp': [stamper, '!isOutdated(found, process)', 'true'],
+  'stamp a disk that has changed': ['src/shard-server.ts', 'disk.stamper.changed', '() => {}'],
+  'record only a durable stamp': [
+    stamper,
+    'await this.#write(history)',
+    'this.#write(history).catch(() => {})',
+  ],
+  'elect no empty replica': [
+    '../controller/src/operations/partitions/partition-change.ts',
+    '!mayHaveData && !withData.some(rules.isRegistered)',
+    '!withData.some(rules.isRegistered)',
+  ],
+  'elect a disk that has returned': [
+    '../controller/src/state/emptiness.ts',
+    'hasReturned ? lostReplica : undefined',
+    'undefined',
+  ],
+  'announce the first write': [leader, 'firstWrites.isDue(this.#partition)', 'false'],
+  'mark a new shard as unwritten': [
+    '../controller/src/operations/topics/new-partitions.ts',
+    'setUnwritten(tx, topicId, shardIds, true)',
+    '',
+  ],
+}
 
 /** For each duty of a sharded system, the edit that leaves it out. */
 export const duties: Record<string, Edit> = {
+  ...diskDuties,
   'confirm only an equal follower': [leader, 'if (!link.isEqual) return false', ''],
   'wait for a confirmed follower': [leader, 'this.#confirmed.add(brokerId)', ''],
   'wait for the ISR': [leader, 'link.isEqual || !this.#isElectable(id)', 'true'],
@@ -22,7 +51,7 @@ export const duties: Record<string, Edit> = {
   'refuse another leader epoch': [follower, 'token.leaderEpoch !== leaderEpoch', 'false'],
   'refuse an overtaken request': [follower, 'isOlder(token, shard.accepted)', 'false'],
   'wait for a pending deletion': [follower, ' || this.#unopened.has(shard)', ''],
-  'give an empty disk a new id': [label, 'randomId(random)', 'String(brokerId)'],
+  'give an empty disk a new id': [label, 'randomId(options.random)', 'String(options.brokerId)'],
   "refuse another server's disk": [label, 'label.brokerId !== brokerId', 'false'],
   'wait for the registration in the image': [
     'src/lifecycle/lifecycle-driver.ts',

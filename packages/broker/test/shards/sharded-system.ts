@@ -1,7 +1,17 @@
-import type { Broker } from '../../src/index.ts'
+import type { Broker, DiskLabel } from '../../src/index.ts'
 import type { TestCluster } from '../support/cluster.ts'
+import type { Labels } from './simulation/labels.ts'
 
 export const sessionTimeoutMs = 2_000
+
+/** What the disks of all layers have. */
+export interface Volume {
+  label?: DiskLabel | undefined
+  /** What a power cut may leave, while `label` is not synced. */
+  synced?: { readonly label: DiskLabel | undefined }
+  /** A fault has made it an older copy of the disk `id`. Unless that is evident, a server may also take it for that disk. */
+  old?: { readonly id: string; readonly isEvident: boolean }
+}
 
 /**
  * The servers of one topic's shards in a {@link TestCluster}, as the simulation's faults see them.
@@ -10,7 +20,7 @@ export const sessionTimeoutMs = 2_000
  */
 export abstract class ShardedSystem<
   Server extends { readonly broker: Broker } = { readonly broker: Broker },
-  Disk = unknown,
+  Disk extends Volume = Volume,
 > {
   abstract readonly topicName: string
   readonly cluster: TestCluster
@@ -21,14 +31,24 @@ export abstract class ShardedSystem<
   readonly isolated = new Set<number>()
   /** Awaited in each call of a publisher, before its deletions. */
   publishing: (id: number) => unknown = () => undefined
-  /** Awaited in the write of an empty disk's label. */
+  /** Awaited in each write of a label. */
   labelling: () => unknown = () => undefined
+  /** Set in a simulation. */
+  labels: Labels | undefined
+  /** The servers that have another disk than the one that they have registered. */
+  readonly swapped = new Set<number>()
 
   constructor(cluster: TestCluster) {
     this.cluster = cluster
   }
 
   abstract start(machine: number, more?: { readonly id?: number }): Promise<unknown>
+
+  /** Kills the processes in one instant. The writes that they have not completed may be lost. */
+  abstract crash(machines: readonly number[]): Promise<void>
+
+  /** The number of writes that a disk has. */
+  abstract sizeOf(disk: Disk): number
 
   get execute() {
     return this.cluster.process(1).store.execute
@@ -51,7 +71,13 @@ export abstract class ShardedSystem<
     return endPoint && Number(endPoint.host.replace('broker-', ''))
   }
 
+  async writeLabel(machine: number, disk: Disk, label: DiskLabel): Promise<void> {
+    if (this.labels === undefined) disk.label = label
+    await Promise.all([this.labels?.write(machine, disk, label), this.labelling()])
+  }
+
   async kill(id: number) {
+    this.labels?.kill(id)
     this.servers.delete(id)
     await this.cluster.kill(id)
   }

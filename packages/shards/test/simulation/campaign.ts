@@ -32,7 +32,7 @@ const layers: Readonly<Record<string, Layer>> = {
     ),
     async simulate(next) {
       const { simulate } = await import('../../../broker/test/shards/simulation/simulate.ts')
-      return { 'confirmed requests': await simulate(next) }
+      return simulate(next, trace)
     },
   },
   package: {

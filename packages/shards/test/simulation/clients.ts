@@ -10,7 +10,7 @@ import {
 import { connectShards, type ShardClient, type ShardName } from '../../src/index.ts'
 import { History, type Operation } from './history.ts'
 import { drawMark, nameOf } from './marks.ts'
-import type { Observer } from './observer.ts'
+import type { Observer } from '../../../broker/test/shards/simulation/observer.ts'
 import { padding } from './storage.ts'
 import type { Lists } from './system.ts'
 import { chunksOf, connectLists, drawKeys, marksIn } from './tables/definition.ts'

@@ -1,11 +1,12 @@
 import type { FaultContext } from '../../../broker/test/shards/simulation/faults/fault.ts'
 import { restoreMinimum } from '../../../broker/test/shards/simulation/faults/minimum.ts'
+import { ids } from '../../../broker/test/shards/simulation/machines.ts'
 import type { Clients } from './clients.ts'
 import type { Disk } from './disk.ts'
 import type { Profile } from './profile.ts'
 import type { Lists } from './system.ts'
 
-export const ids = [11, 12, 13, 14]
+export { ids }
 
 /** The parts of one seed. */
 export interface Context extends FaultContext<Lists> {

@@ -1,6 +1,6 @@
 import { type Clock, sleep } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
-import type { Observer } from './observer.ts'
+import type { Observer } from '../../../broker/test/shards/simulation/observer.ts'
 
 /** The faults of all disks. */
 export interface DiskFaults {

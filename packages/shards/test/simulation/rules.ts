@@ -1,3 +1,5 @@
+import { diskDuties, urlOf } from '../../../broker/test/shards/duties.ts'
+
 export type Edit = readonly [file: URL, find: string, replace: string]
 
 const source = (file: string): URL => new URL(`../../src/${file}.ts`, import.meta.url)
@@ -8,8 +10,18 @@ const queue = source('leader/request-queue')
 const shutdown = source('server/shutdown')
 const copy = source('leader/copy')
 
+function diskRules(layer: string): Record<string, readonly Edit[]> {
+  return Object.fromEntries(
+    Object.entries(diskDuties).map(([duty, [file, ...edit]]) => [
+      `${layer}: ${duty}`,
+      [[urlOf(file), ...edit]],
+    ]),
+  )
+}
+
 /** For each rule of decision 95, and each safeguard around them, the edits that leave it out. */
 export const rules: Readonly<Record<string, readonly Edit[]>> = {
+  ...diskRules('package'),
   'rule 1: a term has the broker epoch': [[server, 'server!.broker.brokerEpoch ?? 0', '0']],
   'rule 2: append only after the named position': [
     [replica, '!isSame(previous, this.position)', 'false'],
@@ -75,6 +87,7 @@ const executor = source('built-in/executor')
 
 /** The same for decision 97. */
 export const tableRules: Readonly<Record<string, readonly Edit[]>> = {
+  ...diskRules('tables'),
   'tables, rule 2: a group without effects is confirmed': [
     [
       round,

@@ -2,25 +2,27 @@ import assert from 'node:assert/strict'
 import { sleep } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
 import { sessionTimeoutMs } from '../../../broker/test/shards/sharded-system.ts'
+import { crashes } from '../../../broker/test/shards/simulation/faults/crashes.ts'
 import type { Faults } from '../../../broker/test/shards/simulation/faults/fault.ts'
 import { losses } from '../../../broker/test/shards/simulation/faults/losses.ts'
 import { minimums } from '../../../broker/test/shards/simulation/faults/minimum.ts'
 import { moves } from '../../../broker/test/shards/simulation/faults/moves.ts'
 import { outages } from '../../../broker/test/shards/simulation/faults/outages.ts'
 import { successors } from '../../../broker/test/shards/simulation/faults/successors.ts'
+import { volumes } from '../../../broker/test/shards/simulation/faults/volumes.ts'
+import { Labels } from '../../../broker/test/shards/simulation/labels.ts'
 import { Machines } from '../../../broker/test/shards/simulation/machines.ts'
+import { type Observer, observerOf } from '../../../broker/test/shards/simulation/observer.ts'
 import { Risk } from '../../../broker/test/shards/simulation/risk.ts'
 import { Run } from '../../../broker/test/shards/simulation/run.ts'
 import { TestCluster } from '../../../broker/test/support/cluster.ts'
 import { earlyFencings } from '../../../controller/src/state/early-fencings.ts'
-import { keyOf } from '../../src/format/keys.ts'
 import { Clients } from './clients.ts'
 import { type Context, ids, repair } from './context.ts'
 import { damages } from './faults/damages.ts'
 import { disks } from './faults/disks.ts'
 import { operations } from './faults/operations.ts'
 import { verdicts } from './faults/verdicts.ts'
-import type { Observer } from './observer.ts'
 import { drawProfile } from './profile.ts'
 import { bursts } from './scenarios/bursts.ts'
 import { replication } from './scenarios/replication.ts'
@@ -47,6 +49,8 @@ const packageFaults: Faults<Context> = {
   ...disks,
   ...operations,
   ...verdicts,
+  ...crashes,
+  ...volumes(repair),
 }
 
 /**
@@ -75,17 +79,14 @@ export async function simulate(
   const settings = { balancer: hasBalancer && { replaceAfterMs: sessionTimeoutMs } }
   const cluster = await TestCluster.open({ seed, controllers, brokers: 0, sessionTimeoutMs, settings })
   const { clock } = cluster
-  const counts: Record<string, number> = {}
-  const observer: Observer = {
-    violate: (message) => run.violate(message),
-    count: (what) => void (counts[what] = (counts[what] ?? 0) + 1),
-    trace: print && tracer(cluster, print),
-  }
+  const observer = observerOf(cluster, (message) => run.violate(message), print)
+  const { counts } = observer
   observer.trace?.(JSON.stringify(profile))
   if (hasBalancer) observer.count('seeds with the balancer')
   observer.count(`seeds with minimum ${profile.minimum}${profile.mayLose ? ', outside the assumptions' : ''}`)
   const system = new Lists(cluster, profile, random, observer)
   const run: Run<Lists> = new Run(system, random)
+  const labels = (system.labels = new Labels(clock, random, observer))
   const slow = new Set<number>()
   system.publishing = (machine) => slow.has(machine) && sleep(clock, random.between(0, 3_000))
   const someServers = (): number[] => random.shuffled(ids).slice(0, 3)
@@ -100,33 +101,25 @@ export async function simulate(
   system.names.push(...numbers.map((partitionId) => ({ topicName: system.topicName, partitionId })))
   const clients = new Clients(run, ids, observer)
   clients.shards = [0, 1]
-  const parts = { machines: new Machines(system), risk: new Risk(system), oldDisks: new Map() }
+  const parts = {
+    machines: new Machines(system),
+    risk: new Risk(system),
+    oldDisks: new Map(),
+    labels,
+    observer,
+    noises: [system.wires, system.diskFaults],
+  }
   const context: Context = { run, system, random, clients, slow, someServers, profile, counts, ...parts }
   for (const shard of clients.shards) await write(context, 2, shard)
   if (named !== undefined) await runScenario(context, observer, ...named)
   await injectFaults(context, observer)
   await checkRecovery(context)
-  const result: typeof counts = { ...counts, 'early fencings': earlyFencings.get(cluster.image)?.count ?? 0 }
+  const result = { ...counts, 'early fencings': earlyFencings.get(cluster.image)?.count ?? 0 }
   await clock.settle(clients.close())
   await system.kill(...system.servers.keys())
   await run.pass(0)
   await cluster.close()
   return result
-}
-
-/** Before each line, it prints the partitions that have changed. A timer for that would change the run. */
-function tracer(cluster: TestCluster, print: (line: string) => void): (line: string) => void {
-  const last = new Map<string, string>()
-  return (line) => {
-    const time = cluster.clock.now().toFixed(1).padStart(9)
-    for (const row of cluster.active === undefined ? [] : cluster.image.partitions) {
-      const { leader, leaderEpoch, replicas, isr, eligibleLeaderReplicas } = row
-      const state = JSON.stringify({ leader, leaderEpoch, replicas, isr, eligibleLeaderReplicas })
-      if (state !== last.get(keyOf(row))) print(`${time} ${keyOf(row)} is ${state}`)
-      last.set(keyOf(row), state)
-    }
-    print(`${time} ${line}`)
-  }
 }
 
 async function runScenario(
@@ -168,6 +161,7 @@ async function injectFaults(context: Context, { count, trace }: Observer): Promi
     commitMs: random.pick([0, 100]),
     snapshotMs: random.pick([0, 100]),
   })
+  context.labels.share = random.pick([0, 0.05, 0.3])
   clients.abortShare = random.pick([0, 0.05, 0.3])
   clients.refusalShare = 0.3
   clients.pause(0)
@@ -195,7 +189,7 @@ async function checkRecovery(context: Context): Promise<void> {
   // From here on, no request can hide a difference or repair it.
   clients.pause(Infinity)
   Object.assign(wires, { share: 0, duplicates: 0, stragglers: 0 })
-  diskFaults.share = clients.abortShare = 0
+  diskFaults.share = context.labels.share = clients.abortShare = 0
   await repair(context)
   await run.until('requests do not end', () => clients.pending === 0 && wires.delayed === 0)
   await run.until('the servers do not return', () =>

@@ -13,7 +13,7 @@ import { Firewall } from '../support/firewall.ts'
 import { change, query, type Stored } from '../support/memory-storage.ts'
 import { type Disk, lockDisk } from './disk.ts'
 import type { DiskFaults } from './disturbances.ts'
-import type { Observer } from './observer.ts'
+import type { Observer } from '../../../broker/test/shards/simulation/observer.ts'
 import type { Profile } from './profile.ts'
 import { SimulatedStorage } from './storage.ts'
 import { SimulatedDatabase } from './tables/database.ts'
@@ -113,6 +113,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     for (const machine of machines) {
       this.#observer.count('kills')
       this.#observer.trace?.(`machine ${machine} is killed`)
+      this.labels?.kill(machine)
       this.storages.get(machine)!.disturbances.kill()
       this.databases.get(machine)?.kill()
       this.wires.kill(machine)
@@ -122,6 +123,14 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     const closed = machines.map((machine) => this.#close(machine, false))
     for (const machine of machines) await super.kill(machine)
     await this.cluster.clock.settle(Promise.all(closed))
+  }
+
+  crash(machines: readonly number[]): Promise<void> {
+    return this.kill(...machines)
+  }
+
+  sizeOf({ replicas }: Disk): number {
+    return replicas.values().reduce((sum, { marks }) => sum + marks.length, 0)
   }
 
   override async stop(machine: number): Promise<void> {
@@ -159,10 +168,9 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       onApplied: (marks) => marks.forEach((mark) => this.applied.add(mark)),
     })
     const diskAt = async (): Promise<LockedDisk> => {
-      const locked = await lockDisk(disk)
+      const locked = await lockDisk(disk, (label) => this.writeLabel(machine, disk, label))
       return {
-        label: locked.label,
-        writeLabel: async (label) => void (await Promise.all([locked.writeLabel(label), this.labelling()])),
+        ...locked,
         close: () => locked.close().then(() => storage.unlock()),
       }
     }
@@ -178,7 +186,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       maxLagMs,
       maxCopiesPerFollower,
       ...this.#profile.watching,
-      logger: this.#loggerOf(machine),
+      logger: this.#loggerOf(machine, disk),
       publishers: [{ name: 'slow', publish }],
     }
     const database = this.hasTables ? new SimulatedDatabase(disk) : undefined
@@ -197,12 +205,13 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     return service.broker
   }
 
-  #loggerOf(machine: number): Logger {
+  #loggerOf(machine: number, disk: Disk): Logger {
     const { violate, count, trace } = this.#observer
     const log: Logger['warn'] = (fields, message) => {
       const { code, err } = fields as { code?: string; err?: unknown }
       trace?.(`machine ${machine} logs: ${message}${err instanceof Error ? ` (${err.message})` : ''}`)
       if (code === 'SHARD_WRITES_OVERWRITTEN') count('warnings of overwritten writes')
+      if (code === 'BROKER_DISK_OUTDATED') this.labels?.takenForOld(machine, disk)
       // An import warns even if it was never acknowledged. The history shows the loss of one that was.
       const isLoss =
         code === 'SHARD_WRITES_OVERWRITTEN' && !this.#profile.mayLose && !message.includes('an import')

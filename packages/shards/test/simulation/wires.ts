@@ -2,7 +2,7 @@ import { type CancelSignal, sleep } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import { type Connection, type OutgoingFrame, type Transport, TransportError } from '@quorate/transport'
 import type { TestCluster } from '../../../broker/test/support/cluster.ts'
-import type { Observer } from './observer.ts'
+import type { Observer } from '../../../broker/test/shards/simulation/observer.ts'
 
 /** A machine, or the name of a client. */
 export type End = number | string

@@ -15,7 +15,7 @@ export class Clients {
   /** Whether the reads of this seed take no barrier. */
   readonly #readsThroughFollowers: boolean
   #marks = 0x100
-  #pausedUntilMs = 0
+  #pausedUntilMs = Infinity
 
   constructor(run: Run<Counters>, risk: Risk) {
     this.#run = run
@@ -25,7 +25,7 @@ export class Clients {
     this.#tick()
   }
 
-  /** Sends no new request for `ms`. On a busy shard, the next write hides a wrong copy or makes the followers refuse it. */
+  /** Sends no new request for `ms`, and begins paused. On a busy shard, the next write hides a wrong copy or makes the followers refuse it. */
   pause(ms: number): void {
     this.#pausedUntilMs = this.#run.system.cluster.clock.now() + ms
   }
@@ -56,6 +56,7 @@ export class Clients {
       for (const id of [...isr, ...eligibleLeaderReplicas])
         assert(
           id === this.#risk.cause ||
+            system.swapped.has(id) ||
             system.valueOn(system.machineOf(id)!, partitionId).startsWith(this.confirmed[partitionId]!),
           `server ${id} can be elected without a confirmed write`,
         )

@@ -1,12 +1,14 @@
 import type { Broker } from '../../../src/index.ts'
 import type { ShardedSystem } from '../sharded-system.ts'
 
+export const ids = [11, 12, 13, 14]
+
 /** The other of a server's two machines: server 11 runs on machine 11 or 21. */
 export function twinOf(machine: number): number {
   return machine < 20 ? machine + 10 : machine - 10
 }
 
-/** Starts and stops the processes of servers, as an operator who never starts an outdated disk does. */
+/** Starts and stops the processes of servers. */
 export class Machines {
   readonly #system: ShardedSystem
   /** The machine on which a server starts next, if it has ever had two. */
@@ -28,17 +30,27 @@ export class Machines {
     return this.#system.machineOf(id) === machine && this.broker(machine).serving
   }
 
+  /** Whether the controller has registered a running process of the server, and has updated its partitions. */
+  readonly isRegistered = (id: number): boolean => {
+    const { brokers, sweeps } = this.#system.cluster.image
+    const isCurrent = (machine: number) =>
+      this.broker(machine).brokerEpoch === (brokers.get(id)?.brokerEpoch ?? -1)
+    return this.running(id).some(isCurrent) && sweeps.get(id) === undefined
+  }
+
+  homeOf(id: number): number {
+    return this.#homes.get(id) ?? id
+  }
+
   broker(machine: number): Broker {
     return this.#system.servers.get(machine)!.broker
   }
 
-  /** Starts the server, unless it has a process. */
+  /** Starts the server, unless it has a process. Its disk may be one that a successor has outdated. */
   async start(id: number, { isWiped = false } = {}): Promise<void> {
     if (this.running(id).length > 0) return
-    const machine = this.#homes.get(id) ?? id
-    // At a start, the controller cannot tell a displaced disk from the clone that has taken writes since.
-    const isOutdated = (this.#system.machineOf(id) ?? machine) !== machine
-    if (isWiped || isOutdated) this.#system.disks.delete(machine)
+    const machine = this.homeOf(id)
+    if (isWiped) this.#system.disks.delete(machine)
     await this.#system.start(machine, { id })
   }
 

@@ -3,6 +3,7 @@ import { sleep } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
 import { Counters } from '../counters.ts'
 import { Clients } from './clients.ts'
+import { crashes, crashServers } from './faults/crashes.ts'
 import type { FaultContext, Faults } from './faults/fault.ts'
 import { hangs } from './faults/hangs.ts'
 import { erasures, losses } from './faults/losses.ts'
@@ -10,13 +11,15 @@ import { minimums, restoreMinimum } from './faults/minimum.ts'
 import { moves } from './faults/moves.ts'
 import { outages } from './faults/outages.ts'
 import { successors } from './faults/successors.ts'
-import { Machines } from './machines.ts'
+import { volumes } from './faults/volumes.ts'
+import { Labels } from './labels.ts'
+import { ids, Machines } from './machines.ts'
+import { observerOf } from './observer.ts'
 import { Risk } from './risk.ts'
 import { Run } from './run.ts'
 
 type Context = FaultContext<Counters> & { readonly clients: Clients }
 
-const ids = [11, 12, 13, 14]
 const shards = [0, 1]
 const faults: Faults<Context> = {
   repair,
@@ -28,10 +31,15 @@ const faults: Faults<Context> = {
   ...losses,
   ...successors,
   ...minimums,
+  ...crashes,
+  ...volumes(repair),
 }
 
-/** Runs counters under faults. @returns the number of confirmed requests @throws at a loss, a stale read, unequal replicas or a stall */
-export async function simulate(seed: number): Promise<number> {
+/** Runs counters under faults. @returns the counts of requests and faults @throws at a loss, a stale read, unequal replicas or a stall */
+export async function simulate(
+  seed: number,
+  print?: (line: string) => void,
+): Promise<Record<string, number>> {
   const random = seededRandom(seed)
   const someServers = (): number[] => random.shuffled(ids).slice(0, 3)
   const assignments = shards.map(someServers)
@@ -44,27 +52,45 @@ export async function simulate(seed: number): Promise<number> {
   const risk = new Risk(system)
   const clients = new Clients(run, risk)
   const slow = new Set<number>()
-  const context = { run, system, random, machines: new Machines(system), clients, risk, slow, someServers }
-  let lateShare = random.pick([0, 0.01, 0.05])
+  const observer = observerOf(system.cluster, (message) => run.violate(message), print)
+  const labels = (system.labels = new Labels(clock, random, observer))
+  const machines = new Machines(system)
+  const late = { share: random.pick([0, 0.01, 0.05]) }
+  const parts = { machines, clients, risk, labels, observer, noises: [late] }
+  const context = { run, system, random, slow, someServers, ...parts }
   const latencyMs = random.pick([2, 20, 60])
   system.transit = async () => {
-    await sleep(clock, random.between(0, random.chance(lateShare) ? 2_500 : latencyMs))
-    if (random.chance(lateShare)) throw new Error('connection reset')
+    await sleep(clock, random.between(0, random.chance(late.share) ? 2_500 : latencyMs))
+    if (random.chance(late.share)) throw new Error('connection reset')
   }
   system.publishing = (machine) => slow.has(machine) && sleep(clock, random.between(0, 3_000))
   try {
+    if (random.chance(0.1)) await loseUnwrittenDisks(context)
+    clients.pause(0)
+    labels.share = random.pick([0, 0.05, 0.3])
     await injectFaults(context)
-    lateShare = 0
+    late.share = labels.share = 0
     await checkRecovery(context)
-    return clients.requests
+    return { ...observer.counts, 'confirmed requests': clients.requests }
   } finally {
     clients.pause(Infinity)
     await system.cluster.close()
   }
 }
 
+/** A counter needs no creation, so a new shard is missing only from a new disk. */
+async function loseUnwrittenDisks(context: Context): Promise<void> {
+  const { run, system, machines, observer } = context
+  observer.count('crashes of all servers before a new shard is created')
+  await crashServers(context)
+  for (const id of ids) system.swapped.add(id)
+  for (const id of ids) await machines.start(id, { isWiped: true })
+  await run.until('a new shard needs an operator', () => ids.every(machines.isRegistered) && system.isHealed)
+  system.swapped.clear()
+}
+
 async function injectFaults(context: Context): Promise<void> {
-  const { run, system, random, machines, risk } = context
+  const { run, system, random, machines, risk, observer } = context
   // Each seed omits some kinds of faults, so that the others meet more often.
   const kinds = Object.keys(faults).filter((name) => name === 'repair' || random.chance(0.55))
   for (let step = 0; step < 30; step++) {
@@ -72,8 +98,12 @@ async function injectFaults(context: Context): Promise<void> {
     const id = random.chance(0.5) ? system.partitions[shard]!.leader : random.pick(ids)
     const [machine] = random.shuffled(machines.running(id))
     risk.review()
-    if (machine !== undefined) await faults[random.pick(kinds)]!(context, { id, machine, shard })
-    else if (id > 0) await machines.start(id)
+    if (machine !== undefined) {
+      const kind = random.pick(kinds)
+      observer.count(`fault ${kind}`)
+      observer.trace?.(`fault ${kind} on machine ${machine} and shard ${shard}`)
+      await faults[kind]!(context, { id, machine, shard })
+    } else if (id > 0) await machines.start(id)
     await run.pass(random.between(0, random.pick([50, 400, 2_500])))
   }
 }

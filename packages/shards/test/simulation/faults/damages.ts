@@ -31,7 +31,7 @@ export const damages: Faults<Context> = {
       isOver = true
     })
   },
-  /** Within the assumptions, no follower lags and no replica is added until the old disk has been repaired. */
+  /** The copy may be too recent to detect. So within the assumptions, no follower lags and no replica is added until the old disk has been repaired. */
   async restoreOldDisk(context, { id, machine }) {
     const { run, system, machines, random, risk, profile, oldDisks } = context
     const old = oldDisks.get(machine)
@@ -47,7 +47,11 @@ export const damages: Faults<Context> = {
         return
     }
     await system.kill(...(random.chance(0.7) ? system.servers.keys() : [machine]))
-    system.disks.set(machine, structuredClone(old))
+    const copy = structuredClone(old)
+    system.disks.set(
+      machine,
+      copy.label ? { ...copy, old: { id: copy.label.directoryId, isEvident: false } } : copy,
+    )
     for (const other of [id, ...random.shuffled(ids)]) await machines.start(other)
     if (profile.mayLose) return
     await run.until('the old disk does not register', () => machines.isServing(id))

@@ -1,5 +1,8 @@
 import { sleep } from '@quorate/base'
+import { crashServers } from '../../../../broker/test/shards/simulation/faults/crashes.ts'
 import type { Faults } from '../../../../broker/test/shards/simulation/faults/fault.ts'
+import { endHangLater } from '../../../../broker/test/shards/simulation/faults/hangs.ts'
+import { keyOf } from '../../../src/format/keys.ts'
 import { type Context, ids } from '../context.ts'
 import { addShard, replaceTopic } from '../topics.ts'
 
@@ -67,13 +70,18 @@ export const operations: Faults<Context> = {
     // The simulation reads the metadata from the controllers' images.
     await run.settle(cluster.process(id).store.barrier())
   },
-  async crashAll({ run, system, machines, random }) {
-    // Of two processes of one id, only the later survives a crash.
-    for (const [machine, { broker }] of system.servers)
-      if (machines.running(broker.id).length > 1 && system.machineOf(broker.id) !== machine)
-        await machines.stop(machine, false)
-    await system.kill(...system.servers.keys())
-    await run.pass(random.between(0, random.pick([0, 3_000])))
-    for (const id of random.shuffled(ids)) if (random.chance(0.85)) await machines.start(id)
+  /** The servers die before they have created the new replicas, or just after. */
+  async crashDuringCreation(context) {
+    const { run, system, machines, random, observer } = context
+    if (random.chance(0.5)) return
+    for (const { disturbances } of system.storages.values())
+      if (random.chance(0.9)) endHangLater(context, disturbances.hang(undefined, 'open'))
+    await replaceTopic(context)
+    await run.pass(random.between(0, random.pick([0, 300])))
+    await crashServers(context)
+    const key = keyOf(system.partitionOf({ topicName: system.passingTopic, partitionId: 0 })!)
+    if (!system.disks.values().some(({ replicas }) => replicas.has(key)))
+      observer.count('crashes of all servers before a new shard is created')
+    for (const id of random.shuffled(ids)) await machines.start(id)
   },
 }

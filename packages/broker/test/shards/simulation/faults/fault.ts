@@ -1,7 +1,9 @@
 import type { SeededRandom } from '@quorate/base/testing'
 import type { ShardedSystem } from '../../sharded-system.ts'
 import type { Clients } from '../clients.ts'
+import type { Labels } from '../labels.ts'
 import type { Machines } from '../machines.ts'
+import type { Observer } from '../observer.ts'
 import type { Risk } from '../risk.ts'
 import type { Run } from '../run.ts'
 
@@ -13,8 +15,12 @@ export interface FaultContext<System extends ShardedSystem = ShardedSystem> {
   readonly machines: Machines
   readonly clients: Pick<Clients, 'onlyRead' | 'pause'>
   readonly risk: Risk
+  readonly labels: Labels
+  readonly observer: Observer
   /** The machines whose publishers are slow. */
   readonly slow: Set<number>
+  /** The steady faults of messages and storage calls. They can keep a copy from ever completing. */
+  readonly noises: readonly { share: number }[]
   /** Draws the replicas of a shard. */
   readonly someServers: () => number[]
 }

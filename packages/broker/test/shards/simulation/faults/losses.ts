@@ -38,7 +38,7 @@ export const losses: Faults = {
     if (!risk.take(id, () => machines.isServing(id))) return
     await machines.stop(machine, false)
     await run.settle(system.cluster.process(1).store.attempt.unregisterBroker({ brokerId: id }))
-    system.disks.set(19, system.disks.get(machine))
+    system.disks.set(19, system.disks.get(machine)!)
     const isRefused = await system.start(19).then(
       () => false,
       (error: unknown) => errorCode(error) === 'BROKER_STORAGE_MISMATCH',

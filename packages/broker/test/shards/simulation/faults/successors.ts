@@ -39,8 +39,12 @@ export const successors: Faults = {
     const successor = twinOf(machine)
     const wake = system.cluster.freeze(machine)
     await run.pass(random.between(10, 1_000))
-    if (random.chance(0.5)) system.disks.set(successor, structuredClone(system.disks.get(machine)!))
-    else system.disks.delete(successor)
+    const disk = system.disks.get(machine)!
+    if (random.chance(0.5)) {
+      // Whichever registers last outdates the other.
+      if (disk.label !== undefined) disk.old = { id: disk.label.directoryId, isEvident: false }
+      system.disks.set(successor, structuredClone(disk))
+    } else system.disks.delete(successor)
     await system.start(successor, { id })
     // An earlier fault may have cut off that machine.
     system.cluster.reconnect(successor)
