@@ -28,6 +28,7 @@ export type BrokerErrorCode =
   | 'BROKER_SHARD_BUSY'
   | 'BROKER_STORAGE_FAILED'
   | 'BROKER_STORAGE_MISMATCH'
+  | 'BROKER_STORAGE_NEW'
   | 'BROKER_STORE_FAILED'
 
 /** An error of the broker. `code` is stable, and `details` holds the values that the message names. */

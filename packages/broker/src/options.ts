@@ -101,7 +101,7 @@ export interface BrokerOptions<
   readonly controlledShutdownTimeoutMs?: number
   /** Receives the gauges that `brokerMetrics` lists. @default none */
   readonly metrics?: BrokerMetrics
-  /** A pino logger, or one with the same methods. @default only BROKER_CATCH_UP_FAILED, BROKER_DISK_OUTDATED, BROKER_NOT_SERVING, BROKER_SESSION_MISMATCH, BROKER_SHARD_BUSY and BROKER_STORAGE_FAILED are reported, as process warnings */
+  /** A pino logger, or one with the same methods. @default only BROKER_CATCH_UP_FAILED, BROKER_DISK_OUTDATED, BROKER_NOT_SERVING, BROKER_SESSION_MISMATCH, BROKER_SHARD_BUSY, BROKER_STORAGE_FAILED and BROKER_STORAGE_NEW are reported, as process warnings */
   readonly logger?: Logger
   /** @default systemClock */
   readonly clock?: Clock
@@ -175,6 +175,7 @@ const alwaysReported = [
   'BROKER_SESSION_MISMATCH',
   'BROKER_SHARD_BUSY',
   'BROKER_STORAGE_FAILED',
+  'BROKER_STORAGE_NEW',
 ]
 
 /** @throws TypeError that names every invalid field */

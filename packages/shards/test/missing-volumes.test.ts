@@ -66,7 +66,7 @@ t.test('a volume is awaited through any number of starts on new empty disks', as
 
 t.test('an unclean election gives the volumes up, and one that returns later does not lead', async (t) => {
   const { cluster, remount } = await unmounted(t)
-  t.match(await readOf(cluster), /unclean.* elects an empty replica$/)
+  t.match(await readOf(cluster), /unclean.* the present disks, which may be nothing$/)
   await electUncleanly(cluster)
   await cluster.healed()
   await cluster.write(1, 'new')

@@ -34,11 +34,20 @@ export class FirstWrites {
   async #send(shards: PartitionName[]): Promise<void> {
     await afterOthers()
     if (this.#next?.shards === shards) this.#next = undefined
-    try {
-      await this.#store.execute.useShards?.({ shards })
-    } catch (error) {
-      // That controller protects no shard. The next leader epoch removes the mark.
-      if (!isUnknownCommand(error)) throw error
-    }
+    await markWritten(this.#store, shards)
+  }
+}
+
+/** Has the controller remove the marks of unwritten shards. @throws the error of a request */
+export async function markWritten(
+  store: Pick<ControllerChannel, 'execute'>,
+  shards: readonly PartitionName[],
+): Promise<void> {
+  try {
+    for (let from = 0; from < shards.length; from += maxShardsInRequest)
+      await store.execute.useShards?.({ shards: shards.slice(from, from + maxShardsInRequest) })
+  } catch (error) {
+    // That controller protects no shard. The next leader epoch removes the mark.
+    if (!isUnknownCommand(error)) throw error
   }
 }

@@ -12,6 +12,8 @@ import { checkOrigin } from './label-origin.ts'
 
 /** The metadata that a process is about to register with. */
 interface LabelClaim extends StampingProcess, Pick<DiskLabel, 'clusterId' | 'restoredAt'> {
+  /** The metadata was restored or recovered after this server's last registration. */
+  readonly isRestored: boolean
   readonly signal: AbortSignal
 }
 
@@ -26,6 +28,8 @@ export class LabelledDisk {
   readonly stamper: Stamper
   readonly #storage: LabelStorage
   readonly #options: LabelOptions
+  /** The disk had changed before this process read its label. */
+  readonly #wasUsed: boolean
   /** A write may have failed, so its stamps can be ahead of the disk. */
   #label: DiskLabel | undefined
 
@@ -49,6 +53,7 @@ export class LabelledDisk {
     this.#storage = storage
     this.#options = options
     this.#label = label
+    this.#wasUsed = label !== undefined && label.stamps?.[0]!.count !== 0
     this.logDirs = [label?.directoryId ?? randomId(options.random)]
     this.stamper = new Stamper(options, (history) =>
       this.#write((this.#label = withHistory(this.#label!, history))),
@@ -80,7 +85,8 @@ export class LabelledDisk {
       this.logDirs[0] = history.id
       return { history, disk: isStored ? stampOf(history) : undefined }
     })
-    return disk
+    // By setting `restoredAt`, the operator says that this disk has the shards, even if the backup knows another one.
+    return disk && claim.isRestored && this.#wasUsed ? { ...disk, replaces: disk.id } : disk
   }
 
   /** @param mayStay - a full disk may keep its label, because its server must start to free space */
@@ -88,7 +94,7 @@ export class LabelledDisk {
     try {
       await this.#write(label)
     } catch (error) {
-      if (mayStay && isFull(error)) return false
+      if (mayStay && isFull((error as Error).cause)) return false
       throw error
     }
     const stored = await readLabel(this.#storage).catch((cause: unknown) => {
@@ -117,11 +123,14 @@ function withHistory(label: Omit<DiskLabel, 'directoryId'>, { id, isCopy, stamps
 }
 
 function isFull(error: unknown): boolean {
-  const code = errorCode((error as Error).cause)
+  const code = errorCode(error)
   return code === 'ENOSPC' || code === 'EDQUOT' || code === 'LOG_DISK_FULL'
 }
 
 function labelFailed(verb: 'read' | 'write', cause: unknown): BrokerError {
-  const message = `cannot ${verb} the disk's label: ${errorMessage(cause)}; repair the disk, and check that ${wholeLabel}`
+  const remedy = isFull(cause)
+    ? 'free some space on the disk'
+    : `repair the disk. With openShardServer, ${wholeLabel}`
+  const message = `cannot ${verb} the disk's label: ${errorMessage(cause)}; ${remedy}`
   return new BrokerError('BROKER_STORAGE_FAILED', message, {}, { cause })
 }

@@ -1,7 +1,7 @@
 import { errorCode, type Logger, type Random } from '@quorate/base'
 import { randomId } from '@quorate/base/internal'
 import type { StampedDisk } from '@quorate/controller/internal'
-import { BrokerError, isDamage, storageFailed } from '../errors.ts'
+import { BrokerError, type BrokerErrorCode, isDamage, storageFailed } from '../errors.ts'
 import type { Stamper } from '../stamps/stamper.ts'
 import { type DiskHistory, isOutdated, type StampingProcess, stampOf, withProcess } from '../stamps/stamps.ts'
 import { decodeOwner, encodeOwner, type Owner } from './owner-record.ts'
@@ -68,11 +68,7 @@ export async function claimStorage(
         { brokerId: owner.brokerId, clusterId: owner.clusterId },
       )
     const isNew = owner === undefined && claim.isFirst && (await storage.names()).length === 1
-    if (isNew && claim.hadStorage)
-      ports.logger.warn(
-        {},
-        'the partition storage is new, although this broker has run before; its replicas lead only after they have caught up, or by an unclean election. If its volume is not mounted, stop the broker and mount it',
-      )
+    if (isNew && claim.hadStorage) warnOfNewStorage(ports.logger, claim)
     const found = isNew ? { id: randomId(ports.random), isCopy: false, stamps: [] } : historyOf(owner, claim)
     const checked = ports.stamper.checked(found, claim)
     const history = withProcess(checked, claim, !isNew)
@@ -111,6 +107,17 @@ export async function claimStorage(
   const message =
     'the partition storage is too full to store its id; free some space on it, or mount its volume'
   throw Object.assign(new Error(message), { code: 'LOG_DISK_FULL' })
+}
+
+function warnOfNewStorage(logger: Logger, { isRestored }: Claim): void {
+  const code: BrokerErrorCode = 'BROKER_STORAGE_NEW'
+  const effect = isRestored
+    ? 'after a restore of the metadata, a partition that no other broker has starts empty'
+    : 'its replicas lead only after they have caught up, or by an unclean election, which the config unclean.leader.election.enable allows'
+  logger.warn(
+    { code },
+    `the partition storage is new, although this broker has run before; ${effect}. If its volume is not mounted, stop the broker and mount it`,
+  )
 }
 
 /** Stores a later stamp of the process that has claimed the storage. @throws BROKER_STORAGE_FAILED */

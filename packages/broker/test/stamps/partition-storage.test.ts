@@ -180,3 +180,45 @@ t.test('a replica on new storage stays empty after the logs have been compared',
     [11],
   )
 })
+
+t.test('an unclean election prefers an older copy to a replica that is being added', async (t) => {
+  const world = await written(t, [11])
+  const { cluster } = world
+  await cluster.startBroker(12)
+  await world.restartOn(11, world.copies.get(11))
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [12] }] }]
+  await cluster.clock.settle(cluster.execute.alterPartitionReassignments({ topics }))
+  t.match(await world.waiting(), /keeps only the data of broker 11$/)
+  await world.electUncleanly()
+  await cluster.untilIsr(12)
+  t.same(await cluster.consume(), ['0:a'])
+})
+
+for (const replicas of [[11], ids])
+  t.test(
+    `${replicas.length} unregistered brokers that start on new storage wait for their volumes`,
+    async (t) => {
+      const world = await written(t, replicas)
+      const { cluster } = world
+      const volumes = await world.stopAll()
+      for (const brokerId of replicas)
+        await cluster.clock.settle(cluster.execute.unregisterBroker({ brokerId }))
+      cluster.storages.clear()
+      await world.startAll()
+      t.match(await world.waiting(), /^waiting for broker/)
+      await world.restartOn(11, volumes.get(11))
+      t.same(
+        await world.healed(),
+        replicas.map(() => records),
+      )
+    },
+  )
+
+t.test('the config that the message names gives up the storage of a sole replica', async (t) => {
+  const world = await written(t, [11])
+  await world.restartOn(11, undefined)
+  t.match(await world.waiting(), /set unclean.leader.election.enable and restart/)
+  await world.cluster.configure({ 'unclean.leader.election.enable': true })
+  await world.restartOn(11, world.cluster.storages.get(11))
+  t.same(await world.healed(), [[]])
+})

@@ -17,7 +17,7 @@ export const stampedDisk = z.object({
   isCopy: z.boolean(),
   /**
    * At a registration of Kafka's storage: the storage that the previous process used, if that was another one. For a shard server, the
-   * controller sets it to the disk of the previous registration.
+   * default is the disk of the previous registration; its own id says that the operator has matched it to restored metadata.
    */
   replaces: id.optional(),
   /** The process whose stamp it is, if the disk was too full for one of the registering process. */

@@ -51,7 +51,7 @@ export interface StartKafkaOptions {
   readonly settings?: KafkaSettings
   /** Intervals and limits of replication, retention and compaction. */
   readonly replication?: NodeKafkaOptions['replication']
-  /** Any pino logger fits, and so does `console`. @default nothing is logged, but a config without effect causes a process warning */
+  /** Any pino logger fits, and so does `console`. @default nothing is logged, but a config without effect, and a broker's new or outdated storage, cause a process warning */
   readonly logger?: Logger
 }
 
@@ -99,7 +99,9 @@ const schema = z
       .transform((given): z.input<typeof kafkaSettings> => withDefaults(testSettings, given))
       .pipe(kafkaSettings),
     replication: object<NonNullable<NodeKafkaOptions['replication']>>().default({}),
-    logger: object<Logger>().default(() => warningLogger(['CONFIG_WITHOUT_EFFECT'])),
+    logger: object<Logger>().default(() =>
+      warningLogger(['BROKER_DISK_OUTDATED', 'BROKER_STORAGE_NEW', 'CONFIG_WITHOUT_EFFECT']),
+    ),
   })
   .refine(({ users, superUsers }) => users !== undefined || superUsers === undefined, {
     error: 'requires `users`: ACLs need authenticated clients',

@@ -13,20 +13,33 @@ const hashes = [
 ] as const
 
 /**
- * Lets a new cluster take writes as long as one replica runs. Its brokers share a process and a disk, so a second replica protects
- * nothing, and tests stop any number of them.
+ * Writes the configs of the options before the brokers start, because a broker's registration causes the elections that they allow.
+ *
+ * A new cluster takes writes as long as one replica runs. Its brokers share a process and a disk, so a second replica protects nothing, and
+ * tests stop any number of them.
+ *
+ * @throws RefusedError with Kafka's code
  */
-export function allowSoleReplicas(store: Store<Controller>): Promise<void> {
-  return setConfigs(store, { 'min.insync.replicas': 1 })
+export async function seedConfigs(
+  { execute, image }: Store<Controller>,
+  { configs }: ClusterOptions,
+): Promise<void> {
+  const all = image.brokers.size === 0 ? { 'min.insync.replicas': 1, ...configs } : configs
+  const changes = entriesOf(all).map(({ name, value }) => ({
+    name,
+    value,
+    configOperation: ConfigOperation.set,
+  }))
+  if (changes.length === 0) return
+  const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs: changes }]
+  assertAccepted('set the configs', ...(await execute.incrementalAlterConfigs({ resources })))
 }
 
-/** Writes the configs, users and topics of the options to a running cluster. @throws RefusedError with Kafka's code */
+/** Writes the users and topics of the options to a running cluster. @throws RefusedError with Kafka's code */
 export async function seedCluster(
-  store: Store<Controller>,
+  { execute }: Store<Controller>,
   { configs, users = {}, topics, logger }: ClusterOptions,
 ): Promise<void> {
-  const { execute } = store
-  await setConfigs(store, configs)
   for (const [name, password] of Object.entries(users)) {
     for (const { mechanism, hash, bytes } of hashes) {
       const salt = new Uint8Array(randomBytes(32))
@@ -46,17 +59,6 @@ export async function seedCluster(
     ...topicWarnings(topics),
   ])
     logger.warn({ code: 'CONFIG_WITHOUT_EFFECT' }, warning)
-}
-
-async function setConfigs({ execute }: Store<Controller>, configs: ClusterOptions['configs']): Promise<void> {
-  const changes = entriesOf(configs).map(({ name, value }) => ({
-    name,
-    value,
-    configOperation: ConfigOperation.set,
-  }))
-  if (changes.length === 0) return
-  const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs: changes }]
-  assertAccepted('set the configs', ...(await execute.incrementalAlterConfigs({ resources })))
 }
 
 function entriesOf(configs: ClusterOptions['configs']): { name: string; value: string }[] {

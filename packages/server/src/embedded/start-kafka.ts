@@ -15,7 +15,7 @@ import { type FaultOptions, Faults, type InjectedFault } from './faults.ts'
 import type { KafkaBroker, KafkaCluster } from './kafka-cluster.ts'
 import { parseOptions, type StartKafkaOptions } from './options.ts'
 import { compactTopic, moveLeader, type RunningCluster } from './partitions.ts'
-import { allowSoleReplicas, seedCluster } from './seed-cluster.ts'
+import { seedCluster, seedConfigs } from './seed-cluster.ts'
 
 const pollMs = 10
 
@@ -70,7 +70,7 @@ class EmbeddedCluster implements KafkaCluster {
     const { brokers: count = Math.max(1, stored) } = options
     if (count < stored)
       throw new TypeError(`startKafka: ${root} holds ${stored} brokers, but \`brokers\` is ${count}`)
-    if (stored === 0) await allowSoleReplicas(this.store)
+    await seedConfigs(this.store, options)
     for (let id = 1; id <= count; id++) this.#brokers.push(new EmbeddedNode(id, this.#context))
     // Every start must have ended before a failure closes the cluster.
     const starts = await Promise.allSettled(this.#brokers.map((broker) => broker.start(signal)))

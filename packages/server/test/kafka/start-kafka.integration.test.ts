@@ -1,6 +1,6 @@
 // Virtual time.
 import { execFileSync } from 'node:child_process'
-import { readdir } from 'node:fs/promises'
+import { glob, readdir, rm } from 'node:fs/promises'
 import * as api from '@quorate/kafka-protocol/messages'
 import { until } from '@quorate/testkit'
 import t from 'tap'
@@ -90,6 +90,24 @@ t.test('a cluster in a directory is reopened with its brokers and records', asyn
   t.same([second.clusterId, second.brokers.length], [first.clusterId, 2])
   await untilServed(second, 't', 'a')
 })
+
+t.test(
+  'a cluster whose records were deleted from its directory warns, and serves with the config that it names',
+  async (t) => {
+    const directory = t.testdir()
+    await (await startKafka({ directory, topics: ['t'] })).close()
+    for await (const path of glob(`${directory}/*/partitions`)) await rm(path, { recursive: true })
+    const warnings = t.capture(process, 'emitWarning')
+    const waiting = await startKafka({ directory })
+    t.match(warnings.args(), [
+      [/storage is new.*unclean.leader.election.enable/, { code: 'BROKER_STORAGE_NEW' }],
+    ])
+    t.equal(waiting.leaderOf('t'), undefined)
+    await waiting.close()
+    await using kafka = await startKafka({ directory, configs: { 'unclean.leader.election.enable': true } })
+    t.equal(kafka.leaderOf('t'), 1)
+  },
+)
 
 t.test('a process exits on its own after closing, and after a failed start', async (t) => {
   const temporary = t.testdir()

@@ -87,7 +87,7 @@ export const registerBroker = ({ sessionTimeoutMs, partitionsInTurn }: Settings)
     })
     const previous =
       servesShards(rest) && old?.logDirs.length === 1 ? { replaces: old.logDirs[0]! } : undefined
-    if (disk !== undefined) recordDisk(tx, tx.brokers.get(brokerId)!, { ...disk, ...previous })
+    if (disk !== undefined) recordDisk(tx, tx.brokers.get(brokerId)!, { ...previous, ...disk })
     tx.heartbeats.set(brokerId, {
       // A registration without any heartbeat can be replaced immediately.
       atMs: goesOn ? at.up : isSame && heard ? heard.atMs : -Infinity,

@@ -213,14 +213,14 @@ function elect(
 function insteadOfEmpty(
   before: Partition,
   { replicas }: Assignment,
-  { empty, copies, mayHaveData }: Emptiness,
+  { empty, copies, unfinished, mayHaveData }: Emptiness,
   election: Election,
   rules: PartitionRules,
 ): Elected | undefined {
   // In the order of how much they are likely to have.
   const withData = [...before.lastKnownElr.filter((id) => replicas.includes(id)), ...replicas]
     .filter((id) => !empty.includes(id))
-    .concat(copies)
+    .concat(copies, unfinished)
   if (!mayHaveData && !withData.some(rules.isRegistered)) return undefined
   if (election !== 'unclean' && rules.comparesLogs) return { leader: -1, isUnclean: false }
   const leader = withData.find((id) => rules.canLead(id, replicaDirectory(before, id)))

@@ -5,7 +5,7 @@ import { completeReplicas, doubtedReplicas, isInDoubt, lacksCompleteReplica } fr
 import { currentDisk } from '../../state/disks.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
-import { awaitedDisks, emptyOf, hasOwnData } from '../../state/emptiness.ts'
+import { awaitedDisks, emptyOf, hasOwnData, unfinishedReplicas } from '../../state/emptiness.ts'
 import { isCompared, type PartitionRules } from './partition-change.ts'
 import { areUnfinished, hasOnlyUnfinishedCopies } from './unfinished-copies.ts'
 import { rulesByTopic } from './rules.ts'
@@ -99,18 +99,21 @@ function waitingForDisks(
     `broker ${id} has started on ${isCopy(id) ? 'an older copy of its disk' : 'another disk'}`
   const empty = new Set(emptyOf(view, partition).map(({ brokerId }) => brokerId))
   const registered = partition.replicas.filter(rules.isRegistered)
-  const behind = registered.filter((id) => !empty.has(id))
-  const kept = behind.length > 0 ? behind : registered.filter(isCopy)
+  const unfinished = unfinishedReplicas(partition).filter((id) => registered.includes(id) && !empty.has(id))
+  const behind = registered.filter((id) => !empty.has(id) && !unfinished.includes(id))
+  const kept = [behind, registered.filter(isCopy)].find((ids) => ids.length > 0) ?? unfinished
   const away = kept.every((id) => !isActive(view, id)) ? kept : []
   const first = away.length > 0 ? `start broker ${away.join(' or ')}, and then ` : ''
   const outcome =
-    kept.length > 0 ? `keeps only the data of broker ${kept.join(' or ')}` : 'elects an empty replica'
+    kept.length > 0
+      ? `keeps only the data of broker ${kept.join(' or ')}`
+      : 'keeps only what is on the present disks, which may be nothing'
   const whom = brokers.length === 1 ? 'it' : 'one of them'
   // An unclean election compares no logs.
   const otherwise =
     behind.length > 1 && isCompared(partition.replicas, brokers[0]!, rules)
       ? `stop ${named(brokers)}, and ${giveUp(brokers, partition, rules)}`
-      : `${first}run ${uncleanElection} (electLeaders with election 'unclean'), which ${outcome}`
+      : `${first}run ${uncleanElection} (in a program, electLeaders; or set unclean.leader.election.enable and restart a broker), which ${outcome}`
   return waitFor(
     brokers,
     `: ${brokers.map(diskOf).join(', and ')}; start ${whom} on the disk that it last had in sync, or ${otherwise}`,
