@@ -17,7 +17,7 @@ export {
 export { disksOf, type RecordedDisk, type StampedDisk } from './state/disks.ts'
 export { isUnwritten } from './state/unwritten.ts'
 export { emptyOf } from './state/emptiness.ts'
-export { isrConfirmation, shardServing } from './state/isr-confirmation.ts'
+export { isrConfirmation, servesShards, shardServing } from './state/isr-confirmation.ts'
 export { isBelowMinimum } from './state/minimum-isr.ts'
 export { balancerCopies } from './state/balancer-copies.ts'
 export {

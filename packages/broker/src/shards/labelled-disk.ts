@@ -6,7 +6,13 @@ import type { StoreIdentity } from '@quorate/store/internal'
 import type { ControllerChannel } from '../controller-channel.ts'
 import { BrokerError, errorMessage } from '../errors.ts'
 import { Stamper, type StamperOptions } from '../stamps/stamper.ts'
-import { type DiskHistory, type StampingProcess, stampOf, withProcess } from '../stamps/stamps.ts'
+import {
+  type DiskHistory,
+  type StampingProcess,
+  stampOf,
+  withProcess,
+  withRecorded,
+} from '../stamps/stamps.ts'
 import { type DiskLabel, type LabelStorage, mismatch, readLabel } from './disk-label.ts'
 import { checkOrigin } from './label-origin.ts'
 
@@ -14,6 +20,8 @@ import { checkOrigin } from './label-origin.ts'
 interface LabelClaim extends StampingProcess, Pick<DiskLabel, 'clusterId' | 'restoredAt'> {
   /** The metadata was restored or recovered after this server's last registration. */
   readonly isRestored: boolean
+  /** The disks of the registered process, if that runs release 0.13. It may have caught up on an older copy. */
+  readonly unstampedDiskIds: readonly string[]
   readonly signal: AbortSignal
 }
 
@@ -78,7 +86,8 @@ export class LabelledDisk {
       signal.throwIfAborted()
       const before = this.#label
       const found = { id: this.logDirs[0], isCopy: before?.isCopy === true, stamps: before?.stamps ?? [] }
-      const history = withProcess(this.stamper.checked(found, claim), claim, before !== undefined)
+      const current = claim.unstampedDiskIds.includes(found.id) ? withRecorded(found, claim) : found
+      const history = withProcess(this.stamper.checked(current, claim), claim, before !== undefined)
       const label = withHistory({ brokerId, clusterId, restoredAt, ...(storeId && { storeId }) }, history)
       const isStored = await this.#store(label, before?.directoryId === history.id)
       this.#label = label

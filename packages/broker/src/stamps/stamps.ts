@@ -40,6 +40,13 @@ export function isOutdated({ id, stamps }: DiskHistory, { recorded }: StampingPr
   )
 }
 
+/** Gives a disk the stamp that is recorded for it, because a process without stamps has used it since. */
+export function withRecorded(history: DiskHistory, process: StampingProcess): DiskHistory {
+  if (!isOutdated(history, process)) return history
+  const { incarnationId, count } = process.recorded.find(({ id }) => id === history.id)!
+  return { ...history, stamps: [{ incarnationId, count }] }
+}
+
 /** Adds the first stamp of a process. @param hasData - whether an earlier process may have written to the disk */
 export function withProcess(history: DiskHistory, process: StampingProcess, hasData: boolean): DiskHistory {
   const { incarnationId, registeredIncarnationId, recorded } = process

@@ -20,6 +20,8 @@ export interface MemoryPartitionStorageOptions {
 /** What transaction markers may take beyond `maxBytes`. */
 const reserveBytes = 1024 * 1024
 
+const inMemory = new WeakSet<PartitionStorage>()
+
 interface Usage {
   readonly maxBytes: number
   bytes: number
@@ -45,7 +47,7 @@ export function memoryPartitionStorage(options: MemoryPartitionStorageOptions = 
     logs.clear()
     usage.bytes = 0
   }
-  return {
+  const storage: PartitionStorage = {
     names: async () => [...logs.keys()],
     open: async (name) => logs.getOrInsertComputed(name, () => new MemoryPartitionLog(usage)),
     async delete(name) {
@@ -63,6 +65,13 @@ export function memoryPartitionStorage(options: MemoryPartitionStorageOptions = 
     close,
     [Symbol.asyncDispose]: close,
   }
+  inMemory.add(storage)
+  return storage
+}
+
+/** Whether {@link memoryPartitionStorage} has returned `storage`. */
+export function isInMemory(storage: PartitionStorage): boolean {
+  return inMemory.has(storage)
 }
 
 class MemoryPartitionLog implements PartitionLog {

@@ -4,6 +4,7 @@ import type { StampedDisk } from '@quorate/controller/internal'
 import { BrokerError, type BrokerErrorCode, isDamage, storageFailed } from '../errors.ts'
 import type { Stamper } from '../stamps/stamper.ts'
 import { type DiskHistory, isOutdated, type StampingProcess, stampOf, withProcess } from '../stamps/stamps.ts'
+import { isInMemory } from './memory-storage.ts'
 import { decodeOwner, encodeOwner, type Owner } from './owner-record.ts'
 import type { PartitionLog, PartitionStorage } from './partition-log.ts'
 
@@ -12,6 +13,9 @@ const ownerLogName = 'owner'
 
 /** The id of a storage from before stamps. */
 const firstStorageId = 'first'
+
+/** Begins the id of a storage in memory. */
+const memoryPrefix = 'memory-'
 
 /** A broker process that is about to register. */
 export interface Claim extends StampingProcess {
@@ -68,8 +72,12 @@ export async function claimStorage(
         { brokerId: owner.brokerId, clusterId: owner.clusterId },
       )
     const isNew = owner === undefined && claim.isFirst && (await storage.names()).length === 1
-    if (isNew && claim.hadStorage) warnOfNewStorage(ports.logger, claim)
-    const found = isNew ? { id: randomId(ports.random), isCopy: false, stamps: [] } : historyOf(owner, claim)
+    const previousId = claim.recorded.at(-1)?.id
+    // Records in memory have ended with their process, so no partition waits for them.
+    const wasInMemory = previousId?.startsWith(memoryPrefix) ?? isInMemory(storage)
+    const followsVolume = claim.hadStorage && !(isNew && wasInMemory)
+    if (isNew && followsVolume) warnOfNewStorage(ports.logger, claim)
+    const found = isNew ? newHistory(storage, ports.random) : historyOf(owner, claim)
     const checked = ports.stamper.checked(found, claim)
     const history = withProcess(checked, claim, !isNew)
     const registered = claim.registeredIncarnationId
@@ -77,10 +85,10 @@ export async function claimStorage(
       checked === found && registered !== undefined && owner?.incarnationIds.includes(registered) === true
     const doubt = claim.isFirst ? storage.doubt : undefined
     const isIntact = isKnown && doubt === undefined
-    const previousId = claim.recorded.at(-1)?.id ?? firstStorageId
+    const replaces = previousId ?? firstStorageId
     // After a restore, the logs are compared whatever they are.
-    const isReplacement = !isKnown && claim.hadStorage && !claim.isRestored && history.id !== previousId
-    const disk = { ...stampOf(history), ...(isReplacement && { replaces: previousId }) }
+    const isReplacement = !isKnown && followsVolume && !claim.isRestored && history.id !== replaces
+    const disk = { ...stampOf(history), ...(isReplacement && { replaces }) }
     const isKept = (isKnown && !claim.isRestored) || (await ports.keep())
     // The registered id stays, in case this process ends before it has registered.
     const used = isIntact ? [registered, claim.incarnationId] : [claim.incarnationId]
@@ -136,6 +144,10 @@ export function wasUsedBy(storage: PartitionStorage, process: StampingProcess): 
   })
 }
 
+function newHistory(storage: PartitionStorage, random: Random): DiskHistory {
+  return { id: `${isInMemory(storage) ? memoryPrefix : ''}${randomId(random)}`, isCopy: false, stamps: [] }
+}
+
 /** The stamps of a storage that is not new. */
 function historyOf(
   owner: Owner | undefined,
@@ -144,10 +156,7 @@ function historyOf(
   if (owner?.history !== undefined) return owner.history
   const last = recorded.at(-1)
   // The record was damaged, or release 0.13 has run since the last stamp, and has dropped the stamps.
-  const hasLostStamps =
-    owner === undefined ||
-    (last?.incarnationId !== registeredIncarnationId &&
-      owner.incarnationIds.some((id) => id === registeredIncarnationId))
+  const hasLostStamps = owner?.incarnationIds.some((id) => id === registeredIncarnationId) ?? true
   if (last === undefined || !hasLostStamps) return { id: firstStorageId, isCopy: false, stamps: [] }
   return {
     id: last.id,

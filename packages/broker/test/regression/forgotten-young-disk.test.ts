@@ -1,14 +1,13 @@
 import t from 'tap'
-import { memoryPartitionStorage } from '../../src/index.ts'
-import { ok, RecordCluster } from '../support/record-cluster.ts'
+import { emptyVolume, ok, RecordCluster } from '../support/record-cluster.ts'
 
 t.test('a copy from before a restart is detected, also if no process has run until a stamp', async (t) => {
   const cluster = await RecordCluster.create(t, [11], {}, {}, 60_000)
   const volume = cluster.storages.get(11)!
-  const copy = memoryPartitionStorage()
+  const copy = emptyVolume()
   await (await copy.open('owner')).write({ checkpoint: (await volume.open('owner')).checkpoint! })
   ok(await cluster.append(['a']))
-  for (const storage of [volume, memoryPartitionStorage(), copy]) {
+  for (const storage of [volume, emptyVolume(), copy]) {
     await cluster.kill(11)
     cluster.storages.set(11, storage)
     await cluster.startBroker(11)

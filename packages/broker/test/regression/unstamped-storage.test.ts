@@ -1,13 +1,12 @@
 import t from 'tap'
-import { memoryPartitionStorage } from '../../src/index.ts'
 import { StorageFaults } from '../support/faults.ts'
-import { ok, RecordCluster } from '../support/record-cluster.ts'
+import { emptyVolume, ok, RecordCluster } from '../support/record-cluster.ts'
 
 t.test('new storage takes no record before it has stored its id', async (t) => {
   const cluster = await RecordCluster.create(t, [11], {}, {}, 2_000)
   await cluster.stop(11)
   const { brokerEpoch } = cluster.image.brokers.get(11)!
-  const storage = memoryPartitionStorage()
+  const storage = emptyVolume()
   const faults = new StorageFaults(storage)
   faults.refusal = Object.assign(new Error('the disk is full'), { code: 'LOG_DISK_FULL' })
   cluster.storages.set(11, storage)
@@ -24,7 +23,7 @@ t.test('a volume that returns too full for a stamp is not taken for a copy', asy
   ok(await cluster.append(['a']))
   const volume = cluster.storages.get(11)!
   await cluster.stop(11)
-  cluster.storages.set(11, memoryPartitionStorage())
+  cluster.storages.set(11, emptyVolume())
   await cluster.startBroker(11)
   await cluster.stop(11)
   const owner = await volume.open('owner')

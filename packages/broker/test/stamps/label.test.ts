@@ -1,5 +1,5 @@
 import { silentLogger } from '@quorate/base'
-import { disksOf } from '@quorate/controller/internal'
+import { disksOf, shardServing } from '@quorate/controller/internal'
 import t, { type Test } from 'tap'
 import type { DiskLabel, LabelStorage } from '../../src/shards/disk-label.ts'
 import { Counters } from '../shards/counters.ts'
@@ -120,3 +120,30 @@ for (const [fault, write] of Object.entries(partialWrites))
     await start((_, next) => next)
     t.same([system.cluster.image.brokers.get(12)!.logDirs, codes()], [['own'], []])
   })
+
+t.test(
+  'a disk that release 0.13 has used last is complete, also with a label from before the upgrade',
+  async (t) => {
+    const { system, clock, disk, codes } = await open(t)
+    await system.stop(11)
+    const { features, logDirs, brokerEpoch } = system.cluster.image.brokers.get(11)!
+    await clock.settle(
+      system.execute.registerBroker({
+        brokerId: 11,
+        clusterId: 'shop',
+        incarnationId: 'earlier',
+        listeners: [],
+        features: features.filter(({ name }) => name !== shardServing.name),
+        logDirs,
+        previousBrokerEpoch: brokerEpoch,
+        hasLockedLogDirs: true,
+      }),
+    )
+    disk.label = { ...disk.label!, stamps: undefined }
+    await system.start(11)
+    await clock.settle(system.cluster.broker(11).ready())
+    await clock.advance(300)
+    t.same([codes(), disk.label.directoryId], [[], logDirs[0]])
+    t.equal(await clock.settle(system.increment(11, 'b')), 'ab')
+  },
+)

@@ -1,15 +1,15 @@
-import { emptyOf, waitingOf } from '@quorate/controller/internal'
+import { disksOf, emptyOf, waitingOf } from '@quorate/controller/internal'
 import t, { type Test } from 'tap'
 import { memoryPartitionStorage, type PartitionStorage } from '../../src/index.ts'
-import { decodeOwner, encodeOwner } from '../../src/storage/owner-record.ts'
-import { ok, RecordCluster } from '../support/record-cluster.ts'
+import { decodeOwner, encodeOwner, type Owner } from '../../src/storage/owner-record.ts'
+import { emptyVolume, ok, RecordCluster } from '../support/record-cluster.ts'
 
 const ids = [11, 12, 13]
 const sessionTimeoutMs = 2_000
 const records = ['0:a', '1:b']
 
 async function copyOf(storage: PartitionStorage): Promise<PartitionStorage> {
-  const copy = memoryPartitionStorage()
+  const copy = emptyVolume()
   for (const name of await storage.names()) {
     const log = await storage.open(name)
     const { checkpoint } = log
@@ -17,6 +17,11 @@ async function copyOf(storage: PartitionStorage): Promise<PartitionStorage> {
     await (await copy.open(name)).write({ batches, ...(checkpoint && { checkpoint }) })
   }
   return copy
+}
+
+/** The record as release 0.13 writes it. Empty stamps take nine bytes. */
+function withoutStamps(owner: Owner): Uint8Array {
+  return encodeOwner({ ...owner, history: { id: '', isCopy: false, stamps: [] } }).subarray(0, -9)
 }
 
 /** Has the records `a` and `b`, and copies of the running brokers' storage from between them. */
@@ -44,7 +49,7 @@ async function written(t: Test, replicas = ids) {
     },
     async restartOn(id: number, storage: PartitionStorage | undefined) {
       await cluster.stop(id)
-      cluster.storages.set(id, storage ?? memoryPartitionStorage())
+      cluster.storages.set(id, storage ?? emptyVolume())
       await cluster.startBroker(id)
     },
     async waiting() {
@@ -90,7 +95,7 @@ for (const replicas of [[11], ids])
       const { cluster, copies } = world
       const volumes = await world.stopAll()
       for (const id of replicas)
-        cluster.storages.set(id, disk === 'another disk' ? memoryPartitionStorage() : copies.get(id)!)
+        cluster.storages.set(id, disk === 'another disk' ? emptyVolume() : copies.get(id)!)
       await world.startAll()
       t.match(await world.waiting(), new RegExp(`broker 11 has started on ${disk}.*; start .* on the disk`))
       await world.restartOn(11, undefined)
@@ -158,9 +163,7 @@ t.test(
     await cluster.clock.settle(cluster.execute.registerBroker({ ...process, hasLockedLogDirs: true }))
     const log = await cluster.storages.get(11)!.open('owner')
     const owner = { ...decodeOwner(log.checkpoint!), incarnationIds: ['earlier'] }
-    const history = { id: '', isCopy: false, stamps: [] }
-    // Those empty stamps take nine bytes.
-    await log.write({ checkpoint: encodeOwner({ ...owner, history }).subarray(0, -9) })
+    await log.write({ checkpoint: withoutStamps(owner) })
     await world.startAll()
     t.same([await world.healed(), world.outdated()], [[records], 0])
   },
@@ -214,11 +217,34 @@ for (const replicas of [[11], ids])
     },
   )
 
-t.test('the config that the message names gives up the storage of a sole replica', async (t) => {
+t.test(
+  'no partition waits for storage in memory, and such storage does not end the wait for a volume',
+  async (t) => {
+    const world = await written(t, [11])
+    const volume = world.cluster.storages.get(11)
+    for (let starts = 0; starts < 2; starts++) await world.restartOn(11, memoryPartitionStorage())
+    t.match(await world.waiting(), /^waiting for broker 11/)
+    await world.restartOn(11, volume)
+    t.same(await world.healed(), [records])
+    await world.restartOn(11, memoryPartitionStorage())
+    await world.electUncleanly()
+    for (const next of [memoryPartitionStorage(), emptyVolume()]) {
+      await world.restartOn(11, next)
+      t.same(await world.healed(), [[]])
+    }
+  },
+)
+
+t.test('storage whose stamps an interrupted start of release 0.13 has dropped is complete', async (t) => {
   const world = await written(t, [11])
-  await world.restartOn(11, undefined)
-  t.match(await world.waiting(), /set unclean.leader.election.enable and restart/)
-  await world.cluster.configure({ 'unclean.leader.election.enable': true })
-  await world.restartOn(11, world.cluster.storages.get(11))
-  t.same(await world.healed(), [[]])
+  const { cluster } = world
+  await world.stopAll()
+  const log = await cluster.storages.get(11)!.open('owner')
+  const owner = decodeOwner(log.checkpoint!)
+  await log.write({
+    checkpoint: withoutStamps({ ...owner, incarnationIds: [...owner.incarnationIds, 'earlier'] }),
+  })
+  await world.startAll()
+  t.same([await world.healed(), world.outdated()], [[records], 0])
+  t.equal(disksOf(cluster.image, 11).length, 1)
 })

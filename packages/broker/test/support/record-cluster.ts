@@ -50,6 +50,11 @@ export function ok<Success>(result: PartitionResult<Success> | undefined): Succe
   return result
 }
 
+/** Storage in memory that a broker takes for a disk. */
+export function emptyVolume(): PartitionStorage {
+  return { ...memoryPartitionStorage() }
+}
+
 type Tuning = Partial<Omit<ReplicationOptions, 'connect'>>
 
 /** One controller and brokers 11, 12 and so on with records, under virtual time. Requests go to partition 0 of the topic `t`. */
@@ -202,7 +207,7 @@ export class RecordCluster extends TestCluster {
   }
 
   #newStorage(): PartitionStorage {
-    const storage = memoryPartitionStorage()
+    const storage = emptyVolume()
     this.#faults.set(storage, new StorageFaults(storage))
     return storage
   }

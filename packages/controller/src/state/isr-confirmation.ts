@@ -31,7 +31,7 @@ export const shardServing = {
   maxSupportedVersion: 1,
 } as const
 
-/** Whether a broker has registered with {@link shardServing}. */
+/** Whether a broker has registered with {@link shardServing}. @internal */
 export function servesShards(broker: Pick<Broker, 'features'> | undefined): boolean {
   return broker?.features.some(({ name }) => name === shardServing.name) === true
 }

@@ -13,7 +13,7 @@ const hashes = [
 ] as const
 
 /**
- * Writes the configs of the options before the brokers start, because a broker's registration causes the elections that they allow.
+ * Writes the configs of the options, before the brokers start.
  *
  * A new cluster takes writes as long as one replica runs. Its brokers share a process and a disk, so a second replica protects nothing, and
  * tests stop any number of them.

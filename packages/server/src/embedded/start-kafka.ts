@@ -75,6 +75,8 @@ class EmbeddedCluster implements KafkaCluster {
     // Every start must have ended before a failure closes the cluster.
     const starts = await Promise.allSettled(this.#brokers.map((broker) => broker.start(signal)))
     for (const start of starts) if (start.status === 'rejected') throw start.reason
+    // The configs may allow elections, which would otherwise wait for minutes.
+    if (this.store.image.partitions.rows.offline.total > 0) await this.store.execute.electUncleanLeaders({})
     await seedCluster(this.store, options)
     await Promise.all(this.#brokers.map(({ node }) => node!.store.barrier()))
   }

@@ -113,7 +113,7 @@ function waitingForDisks(
   const otherwise =
     behind.length > 1 && isCompared(partition.replicas, brokers[0]!, rules)
       ? `stop ${named(brokers)}, and ${giveUp(brokers, partition, rules)}`
-      : `${first}run ${uncleanElection} (in a program, electLeaders; or set unclean.leader.election.enable and restart a broker), which ${outcome}`
+      : `${first}run ${uncleanElection} (in a program, electLeaders; with startKafka, the config unclean.leader.election.enable), which ${outcome}`
   return waitFor(
     brokers,
     `: ${brokers.map(diskOf).join(', and ')}; start ${whom} on the disk that it last had in sync, or ${otherwise}`,
