@@ -2,7 +2,6 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import type { BodyCodec } from '@quorate/transport'
 import { silentLogger } from '@quorate/base'
 import t from 'tap'
-import { memoryPartitionStorage } from '../src/index.ts'
 import {
   decodeAborts,
   decodeCheckpoint,
@@ -14,6 +13,7 @@ import { replicaFetchApi } from '../src/replication/replica-fetch-api.ts'
 import type { DiskHistory } from '../src/stamps/stamps.ts'
 import { decodeOwner } from '../src/storage/owner-record.ts'
 import { claimStorage } from '../src/storage/ownership.ts'
+import { emptyVolume } from './support/record-cluster.ts'
 
 /** The bytes of a released format. `REWRITE=1` may create a fixture, but a released one never changes. */
 function fixture(name: string, current: Uint8Array, format = 1): Buffer {
@@ -73,7 +73,7 @@ t.test('a page of the abort index keeps its bytes', async (t) => {
 t.test(
   'the owner record keeps its bytes, and vouches only for a process that used the storage',
   async (t) => {
-    const storage = memoryPartitionStorage()
+    const storage = emptyVolume()
     const ports = {
       keep: async () => true,
       stamper: { checked: (found: DiskHistory) => found },

@@ -70,6 +70,8 @@ export async function run(world: World): Promise<void> {
   await world.step('the first produce of 900 KB', () => produce(900_000))
   await world.sleep(pauseMs)
   await world.step('900 KB again, after a quiet time', () => produce(900_000))
+  // The brokers stamp their disks within a session timeout of that write.
+  await world.sleep(10_000)
   await world.step('the cluster is idle for 20 s', () => world.sleep(20_000))
   await world.step("a controlled shutdown of the partition's leader", () => world.close(leader()))
 }
