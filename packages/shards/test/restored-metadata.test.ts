@@ -55,3 +55,18 @@ t.test('disks that have replaced those of the backup need no election', async (t
   await cluster.healed()
   t.strictSame([await readOf(cluster), ...cluster.contents()], Array(4).fill('w0 w1'))
 })
+
+t.test('long after a restore, an unregistered server on an older copy does not lead', async (t) => {
+  const cluster = await restored(t)
+  await cluster.start(...ids)
+  await cluster.healed()
+  const copies = ids.map((id) => volumeOf(cluster, id))
+  await cluster.write(1, 'later')
+  await stopAll(cluster, 13, 12, 11)
+  for (const [index, brokerId] of ids.entries()) {
+    await cluster.controller.execute.unregisterBroker({ brokerId })
+    mount(cluster, brokerId, copies[index])
+  }
+  await cluster.start(...ids)
+  t.match(await readOf(cluster), /has no leader: .*an older copy/)
+})

@@ -8,6 +8,7 @@ import { BrokerError, errorMessage } from '../errors.ts'
 import { Stamper, type StamperOptions } from '../stamps/stamper.ts'
 import {
   type DiskHistory,
+  followsRestore,
   type StampingProcess,
   stampOf,
   withProcess,
@@ -18,8 +19,6 @@ import { checkOrigin } from './label-origin.ts'
 
 /** The metadata that a process is about to register with. */
 interface LabelClaim extends StampingProcess, Pick<DiskLabel, 'clusterId' | 'restoredAt'> {
-  /** The metadata was restored or recovered after this server's last registration. */
-  readonly isRestored: boolean
   /** The disks of the registered process, if that runs release 0.13. It may have caught up on an older copy. */
   readonly unstampedDiskIds: readonly string[]
   readonly signal: AbortSignal
@@ -95,7 +94,7 @@ export class LabelledDisk {
       return { history, disk: isStored ? stampOf(history) : undefined }
     })
     // By setting `restoredAt`, the operator says that this disk has the shards, even if the backup knows another one.
-    return disk && claim.isRestored && this.#wasUsed ? { ...disk, replaces: disk.id } : disk
+    return disk && followsRestore(claim) && this.#wasUsed ? { ...disk, replaces: disk.id } : disk
   }
 
   /** @param mayStay - a full disk may keep its label, because its server must start to free space */

@@ -21,6 +21,8 @@ export interface StampingProcess {
   readonly incarnationId: string
   /** The process that the controller has registered for this broker, if any. */
   readonly registeredIncarnationId: string | undefined
+  /** The metadata was restored or recovered after that registration, or at any time if there is none. */
+  readonly isRestored: boolean
   /** The broker's disks, without those that a restore of the metadata has made void. */
   readonly recorded: readonly RecordedDisk[]
 }
@@ -30,6 +32,11 @@ const recentProcesses = 4
 
 /** The most stamps that a disk has: those, the recorded one, the registered one and its own. */
 export const maxStamps = recentProcesses + 3
+
+/** Whether the metadata knows the broker's disks only from a backup. An unregistered broker may have run since the restore. */
+export function followsRestore({ isRestored, recorded }: StampingProcess): boolean {
+  return isRestored && recorded.length === 0
+}
 
 /** Whether a disk lacks the stamp that is recorded for its id. */
 export function isOutdated({ id, stamps }: DiskHistory, { recorded }: StampingProcess): boolean {

@@ -3,7 +3,14 @@ import { randomId } from '@quorate/base/internal'
 import type { StampedDisk } from '@quorate/controller/internal'
 import { BrokerError, type BrokerErrorCode, isDamage, storageFailed } from '../errors.ts'
 import type { Stamper } from '../stamps/stamper.ts'
-import { type DiskHistory, isOutdated, type StampingProcess, stampOf, withProcess } from '../stamps/stamps.ts'
+import {
+  type DiskHistory,
+  followsRestore,
+  isOutdated,
+  type StampingProcess,
+  stampOf,
+  withProcess,
+} from '../stamps/stamps.ts'
 import { isInMemory } from './memory-storage.ts'
 import { decodeOwner, encodeOwner, type Owner } from './owner-record.ts'
 import type { PartitionLog, PartitionStorage } from './partition-log.ts'
@@ -23,8 +30,6 @@ export interface Claim extends StampingProcess {
   readonly brokerId: number
   /** This process has not registered before. */
   readonly isFirst: boolean
-  /** The metadata was restored or recovered after that registration. */
-  readonly isRestored: boolean
   /** The registered process had partition storage. */
   readonly hadStorage: boolean
 }
@@ -75,9 +80,10 @@ export async function claimStorage(
     const previousId = claim.recorded.at(-1)?.id
     // Records in memory have ended with their process, so no partition waits for them.
     const wasInMemory = previousId?.startsWith(memoryPrefix) ?? isInMemory(storage)
-    const followsVolume = claim.hadStorage && !(isNew && wasInMemory)
-    if (isNew && followsVolume) warnOfNewStorage(ports.logger, claim)
     const found = isNew ? newHistory(storage, ports.random) : historyOf(owner, claim)
+    const followsVolume =
+      claim.hadStorage && (!wasInMemory || claim.recorded.some(({ id }) => id === found.id))
+    if (isNew && followsVolume) warnOfNewStorage(ports.logger, claim)
     const checked = ports.stamper.checked(found, claim)
     const history = withProcess(checked, claim, !isNew)
     const registered = claim.registeredIncarnationId
@@ -87,7 +93,7 @@ export async function claimStorage(
     const isIntact = isKnown && doubt === undefined
     const replaces = previousId ?? firstStorageId
     // After a restore, the logs are compared whatever they are.
-    const isReplacement = !isKnown && followsVolume && !claim.isRestored && history.id !== replaces
+    const isReplacement = !isKnown && followsVolume && !followsRestore(claim) && history.id !== replaces
     const disk = { ...stampOf(history), ...(isReplacement && { replaces }) }
     const isKept = (isKnown && !claim.isRestored) || (await ports.keep())
     // The registered id stays, in case this process ends before it has registered.
@@ -117,9 +123,9 @@ export async function claimStorage(
   throw Object.assign(new Error(message), { code: 'LOG_DISK_FULL' })
 }
 
-function warnOfNewStorage(logger: Logger, { isRestored }: Claim): void {
+function warnOfNewStorage(logger: Logger, claim: Claim): void {
   const code: BrokerErrorCode = 'BROKER_STORAGE_NEW'
-  const effect = isRestored
+  const effect = followsRestore(claim)
     ? 'after a restore of the metadata, a partition that no other broker has starts empty'
     : 'its replicas lead only after they have caught up, or by an unclean election, which the config unclean.leader.election.enable allows'
   logger.warn(

@@ -248,3 +248,18 @@ t.test('storage whose stamps an interrupted start of release 0.13 has dropped is
   t.same([await world.healed(), world.outdated()], [[records], 0])
   t.equal(disksOf(cluster.image, 11).length, 1)
 })
+
+t.test('no partition waits for storage in memory if its successor was claimed twice', async (t) => {
+  const world = await written(t, [11])
+  const { cluster } = world
+  await world.restartOn(11, memoryPartitionStorage())
+  await world.electUncleanly()
+  await world.stopAll()
+  const storage = memoryPartitionStorage()
+  const history = { id: 'memory-next', isCopy: false, stamps: [{ incarnationId: 'unregistered', count: 0 }] }
+  const owner = { clusterId: 'shop', brokerId: 11, incarnationIds: ['unregistered'], history }
+  await (await storage.open('owner')).write({ checkpoint: encodeOwner(owner) })
+  cluster.storages.set(11, storage)
+  await world.startAll()
+  t.equal(await world.waiting(), 'led')
+})
