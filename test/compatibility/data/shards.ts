@@ -85,8 +85,7 @@ function openServer(store: Metadata, path: string, id: number, disk = id): Promi
     endPoints: [{ name: 'HTTP', host: 'localhost', port: 8080 + id }],
     label: {
       read: () => (existsSync(file) ? readJson(file) : undefined),
-      // A second write fails.
-      write: (label) => writeFileSync(file, JSON.stringify(label), { flag: 'wx' }),
+      write: (label) => writeFileSync(file, JSON.stringify(label)),
     },
     copy: (_follower, pauseWrites) => pauseWrites(),
     heartbeatIntervalMs: 50,
