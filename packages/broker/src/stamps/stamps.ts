@@ -64,8 +64,9 @@ export function withProcess(history: DiskHistory, process: StampingProcess, hasD
   const earlier = history.stamps
     .filter((stamp) => stamp.incarnationId !== incarnationId)
     .filter((stamp, index, all) => needed.has(stamp.incarnationId) || index >= all.length - recentProcesses)
+  const isRepeated = history.stamps.at(-1)?.incarnationId === incarnationId
   // The controller forgets a disk whose count is 0, and the last process may have ended before it could stamp its changes.
-  const count = Math.max(history.stamps.at(-1)?.count ?? 0, Number(hasData))
+  const count = Math.max(history.stamps.at(-1)?.count ?? 0, Number(hasData && !isRepeated))
   return { ...history, stamps: [...earlier, { incarnationId, count }] }
 }
 

@@ -147,3 +147,15 @@ t.test(
     t.equal(await clock.settle(system.increment(11, 'b')), 'ab')
   },
 )
+
+t.test('a repeated registration leaves a new disk unchanged, so that it displaces no record', async (t) => {
+  const { system, clock, recorded } = await open(t)
+  await system.kill(11)
+  system.disks.delete(11)
+  let writes = 0
+  system.labelling = () => (writes += 1)
+  await system.start(11)
+  await clock.settle(system.cluster.broker(11).ready())
+  t.ok(writes > 1, 'the session of its predecessor has delayed it')
+  t.equal(recorded(), 0)
+})
