@@ -40,7 +40,10 @@ export class Labels {
     if (directoryId !== (disk.label?.directoryId ?? directoryId)) this.takenForOld(machine, disk)
     else if (disk.old?.isEvident === true && disk.old.id === directoryId)
       this.#observer.violate(`machine ${machine} takes an older copy for its disk`)
-    const isStart = last?.incarnationId !== next.incarnationId || last.count === next.count
+    const isStart =
+      directoryId !== disk.label?.directoryId ||
+      last?.incarnationId !== next.incarnationId ||
+      last.count === next.count
     const cut = new AbortController()
     this.#lastTried.set(machine, next)
     this.#running.set(machine, cut)
