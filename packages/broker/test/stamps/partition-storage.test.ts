@@ -263,3 +263,15 @@ t.test('no partition waits for storage in memory if its successor was claimed tw
   await world.startAll()
   t.equal(await world.waiting(), 'led')
 })
+
+t.test('a move completes onto a broker that has got new storage meanwhile', async (t) => {
+  const { cluster } = await written(t, [11])
+  await cluster.startBroker(12)
+  await cluster.stop(12)
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [12] }] }]
+  await cluster.clock.settle(cluster.execute.alterPartitionReassignments({ topics }))
+  cluster.storages.delete(12)
+  await cluster.startBroker(12)
+  await cluster.untilLeader(12)
+  t.same(await cluster.consume(), records)
+})
