@@ -65,18 +65,20 @@ class Mixup<Context extends FaultContext> {
       await this.#revive(shard)
       if (isSole(shard) === 1) await this.#makeWay(shard)
     }
+    // Returning all disks of one shard can take away all of another's. One at a time leaves the healed shards a replica.
+    for (const shard of system.partitions.keys()) await this.#revive(shard, true)
     await this.#context.run.until('the ISRs do not fill after the disks have returned', () => this.#isWhole())
     for (const [index, noise] of noises.entries()) noise.share = shares[index]!
   }
 
   /** Returns the disks that are complete for a shard, and expects it to heal without an operator. */
-  async #revive(shard: number): Promise<void> {
+  async #revive(shard: number, returnsOne = false): Promise<void> {
     const { run, system, random, observer } = this.#context
     await run.until('a server does not serve on its disk', () => this.#areServing())
     const partition = system.partitions[shard]!
     if (partition.leader === -1) {
       // The controller says that any one of those which it awaits is enough.
-      const awaited = random.chance(0.5) ? awaitedDisks(system.cluster.image, partition) : []
+      const awaited = returnsOne || random.chance(0.5) ? awaitedDisks(system.cluster.image, partition) : []
       observer.count(`shards revived by ${awaited.length > 0 ? 'one awaited disk' : 'all complete disks'}`)
       for (const id of awaited.length > 0 ? [random.pick(awaited)] : random.shuffled(partition.replicas)) {
         const wanted = this.#inSync.get(`${shard}/${id}`)
