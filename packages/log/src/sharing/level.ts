@@ -1,4 +1,5 @@
 import type { LogDatabase } from '../database.ts'
+import { isPlainWrapper } from './watch-writes.ts'
 
 /** What abstract-level and classic-level have besides the calls of a {@link LogDatabase}. */
 export interface Level extends LogDatabase {
@@ -9,6 +10,7 @@ export interface Level extends LogDatabase {
   readonly status?: unknown
   on?(event: 'closed', listener: () => void): unknown
   listenerCount?(event: 'write'): number
+  _chainedBatch?(): { readonly db: Level; close(): Promise<void> }
 }
 
 /**
@@ -24,10 +26,12 @@ export function isUnobserved(database: Level, root: Level): boolean {
   return database === root || (parent !== undefined && parent !== null && isUnobserved(parent, root))
 }
 
-/** Whether exactly `definitions` classes of `object` define the method, and neither a property nor a proxy replaces it. */
+/** Whether exactly `definitions` classes of `object` define the method, and neither a property of the caller nor a proxy replaces it. */
 function isOriginal(object: object, method: string, definitions: number): boolean {
   const owners: object[] = []
   for (let each = Reflect.getPrototypeOf(object); each !== null; each = Reflect.getPrototypeOf(each))
     if (Object.hasOwn(each, method)) owners.push(each)
-  return owners.length === definitions && Reflect.get(object, method) === Reflect.get(owners[0]!, method)
+  if (owners.length !== definitions) return false
+  const current = Reflect.get(object, method) as object
+  return current === Reflect.get(owners[0]!, method) || isPlainWrapper(current)
 }

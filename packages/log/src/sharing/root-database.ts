@@ -1,14 +1,16 @@
 import { errorCode, systemClock } from '@quorate/base'
 import { within } from '@quorate/base/internal'
-import { writeSynced } from '../database.ts'
+import { ownDatabases, writeSynced } from '../database.ts'
 import type { LogDatabase, Operation } from '../database.ts'
 import { LogError } from '../errors.ts'
 import { isUnobserved } from './level.ts'
 import type { Level } from './level.ts'
 import { replaceWriteAheadLog } from './replace-write-ahead-log.ts'
 import { SharedBatches } from './shared-batches.ts'
+import { watchWrites } from './watch-writes.ts'
+import { WritesInFlight } from './writes-in-flight.ts'
 
-/** Milliseconds that a write waits for the concurrent ones while none ends, if the caller's code may hold one back or make it wait for this write. */
+/** Milliseconds that a write waits for the concurrent ones while none of them ends, if one is the caller's or passes through its code. Such a write may be long, or wait for this one. */
 const maxWaitMs = 250
 
 const roots = new WeakMap<object, RootDatabase>()
@@ -29,27 +31,26 @@ export function prefixOf({ parent, prefix }: Level): string {
 /**
  * The writes of all logs in a caller's database and its sublevels.
  *
- * A failed write can tear LevelDB's write-ahead log. LevelDB keeps appending to that file and acknowledging, and drops those
- * records at its next opening. So after a failure no write starts or resolves until LevelDB has flushed its memtable to a
- * table, which replaces the file.
+ * A failed write, of a log or of the caller, can tear LevelDB's write-ahead log. LevelDB keeps appending to that file and
+ * acknowledging, and drops those records at its next opening. So after a failure no write of a log starts or resolves until
+ * LevelDB has flushed its memtable to a table, which replaces the file.
  */
 export class RootDatabase {
   /** How often the database has closed. No write outlasts that. */
   closings = 0
   readonly #level: Level
   readonly #batches: SharedBatches
-  #inFlight = 0
-  /** The writes in flight that pass through the caller's code. LevelDB ends every other one, however late. */
+  readonly #inFlight = new WritesInFlight()
+  /** The writes in flight that are the caller's, or pass through its code. LevelDB soon ends every other one, unless the disk is slow. */
   #observed = 0
-  /** Resolves when every write that has started has ended, and its failure is counted. */
-  #ended: Promise<void> = Promise.resolve()
-  #successes = 0
+  /** A log's write is on its way to LevelDB, and none of the caller's code runs meanwhile. */
+  #isStartingUnobserved = false
   #failures = 0
   /** The number of failures whose write-ahead logs are gone. */
   #repaired = 0
   #flushing: Promise<void> | undefined
-  /** Reads return a write that may be only in a torn file. */
-  #showsUndurable = false
+  /** Until this many failures are repaired, reads return a log's write that may be only in a torn file. */
+  #undurableUntil = 0
 
   constructor(level: Level) {
     this.#level = level
@@ -58,7 +59,14 @@ export class RootDatabase {
       this.closings += 1
       // The next opening of LevelDB begins a new write-ahead log.
       this.#repaired = this.#failures
-      this.#ended = Promise.resolve()
+      this.#inFlight.forget()
+    })
+    if (level.compactRange === undefined || typeof level.location !== 'string' || ownDatabases.has(level))
+      return
+    // A write of the caller may have failed already, and nothing shows whether one has.
+    this.#failures = 1
+    watchWrites(level, (writing) => {
+      if (!this.#isStartingUnobserved) this.#track(writing, true)
     })
   }
 
@@ -70,66 +78,73 @@ export class RootDatabase {
 
   /** Makes everything durable that an opening can read, because its caller takes that for stored. @throws LOG_IO */
   async settle(): Promise<void> {
-    if (this.#showsUndurable) await this.#repair()
+    await this.#repair(this.#undurableUntil)
   }
 
   async #write(database: LogDatabase, operations: Operation[]): Promise<void> {
-    if (this.#repaired < this.#failures) await this.#repair()
+    if (this.#repaired < this.#failures) await this.#repair(this.#failures)
     const { closings } = this
     const repaired = this.#repaired
-    const isObserved = !isUnobserved(database, this.#level)
-    const writing = writeSynced(database, operations)
-    const ended = writing.then(this.#succeeded, this.#failed)
-    this.#ended = this.#inFlight === 0 ? ended : this.#ended.then(() => ended)
-    this.#inFlight += 1
-    if (isObserved) this.#observed += 1
-    try {
-      await writing
-    } finally {
-      if (isObserved) this.#observed -= 1
-    }
+    await this.#start(database, operations)
     // The threads report in any order, so a write that is still in flight may have failed before this one.
-    if (this.#inFlight > 0) await this.#awaitOthers()
+    if (this.#inFlight.size > 0) await this.#awaitOthers()
     if (this.#failures === repaired) return
-    this.#showsUndurable = true
-    await this.#repair()
+    this.#undurableUntil = this.#failures
+    await this.#repair(this.#failures)
     // An opening also deletes the torn file, but drops its records.
     if (this.closings !== closings)
       throw new LogError('LOG_IO', 'the database was closed before it had recovered from a failed write')
   }
 
-  /** Waits until the writes in flight have ended, or until a new failure is counted, whose flush makes the caller's write durable. */
-  async #awaitOthers(): Promise<void> {
-    const ended = this.#ended
-    const failures = this.#failures
-    while (this.#failures === failures) {
-      if (this.#observed === 0) return ended
-      const successes = this.#successes
-      if ((await within(systemClock, maxWaitMs, ended, true)) !== true) return
-      // Taking a stalled write for failed is safe, and costs a flush.
-      if (this.#successes === successes && this.#failures === failures) this.#failures += 1
+  #start(database: LogDatabase, operations: Operation[]): Promise<void> {
+    const isObserved = !isUnobserved(database, this.#level)
+    // A hook can start a write of its own here, which must not be taken for this one.
+    this.#isStartingUnobserved = !isObserved
+    try {
+      const writing = writeSynced(database, operations)
+      this.#track(writing, isObserved)
+      return writing
+    } finally {
+      this.#isStartingUnobserved = false
     }
   }
 
-  readonly #succeeded = (): void => {
-    this.#successes += 1
-    this.#inFlight -= 1
+  #track(writing: Promise<unknown>, isObserved: boolean): void {
+    const write = this.#inFlight.start()
+    if (isObserved) this.#observed += 1
+    const end = (): void => {
+      if (isObserved) this.#observed -= 1
+      this.#inFlight.end(write)
+    }
+    writing.then(end, (error: unknown) => {
+      // A hook rejects a batch before LevelDB gets it.
+      if (errorCode(error) !== 'LEVEL_HOOK_ERROR') this.#failures += 1
+      end()
+    })
   }
 
-  readonly #failed = (error: unknown): void => {
-    this.#inFlight -= 1
-    // A hook rejects a batch before LevelDB gets it.
-    if (errorCode(error) !== 'LEVEL_HOOK_ERROR') this.#failures += 1
+  /** Waits until the writes in flight have ended, or until a new failure is counted, whose flush makes the caller's write durable. */
+  async #awaitOthers(): Promise<void> {
+    using others = this.#inFlight.overlap()
+    const failures = this.#failures
+    while (this.#failures === failures) {
+      if (this.#observed === 0) return await others.ended
+      // Later writes are no progress: a steady writer would prolong the wait forever.
+      const { left } = others
+      if ((await within(systemClock, maxWaitMs, others.ended, true)) !== true) return
+      // Taking a stalled write for failed is safe, and costs a flush.
+      if (others.left === left && this.#failures === failures) this.#failures += 1
+    }
   }
 
-  async #repair(): Promise<void> {
+  /** Repairs the first `failures` failures. It ignores later ones, so that a caller whose writes keep failing starves no log. */
+  async #repair(failures: number): Promise<void> {
     try {
-      while (this.#repaired < this.#failures)
+      while (this.#repaired < failures)
         await (this.#flushing ??= this.#flush().finally(() => (this.#flushing = undefined)))
-      this.#showsUndurable = false
     } catch (cause) {
       const message =
-        'the database has not recovered from a failed write: check the disk, then close and reopen the database'
+        'the database cannot replace its write-ahead log, which a failed write may have torn: check the disk, then close and reopen the database'
       throw new LogError('LOG_IO', message, {}, { cause })
     }
   }
