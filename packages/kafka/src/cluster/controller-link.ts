@@ -1,7 +1,7 @@
 import { type Clock, errorCode } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
 import type { KafkaCodeName } from '@quorate/kafka-protocol'
-import { type Asker, type Execute, type Image, Refusal, type Store } from '@quorate/store'
+import { type Asker, type Execute, type Image, Refusal, type Store, StoreError } from '@quorate/store'
 import { type Failure, failure } from '../failure.ts'
 
 /** Kafka's codes for the ways in which a command can fail before or after the controller has seen it. */
@@ -23,7 +23,7 @@ const storeFailures: Readonly<Record<string, KafkaCodeName>> = {
   STORE_UPGRADE_PENDING: 'UNSUPPORTED_VERSION',
 }
 
-/** Milliseconds that a read waits for the controller before it uses the local image as it is. */
+/** Milliseconds that {@link ControllerLink.currentImage} waits for the controller before it uses the local image as it is. */
 const catchUpTimeoutMs = 250
 
 /** Sends commands to the active controller, and reads the local image. */
@@ -64,9 +64,25 @@ export class ControllerLink {
     return rejections.map((rejection) => rejection ?? ('error' in results ? results : results[next++]!))
   }
 
+  /** The image, including every change that was acknowledged before the call. It fails after twice the store's `commandTimeoutMs`. */
+  async confirmedImage(): Promise<Image<Controller> | Failure> {
+    try {
+      await this.#store.barrier().catch((error: unknown) => {
+        if (errorCode(error) !== 'STORE_NO_LEADER') throw error
+        // Finding the successor of a silent leader can take longer than one barrier, and kafkajs repeats no description.
+        return this.#store.barrier()
+      })
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error
+      const message = `repeat the request, because this broker cannot confirm that its metadata is current: ${error.message}`
+      return failure('REQUEST_TIMED_OUT', message)
+    }
+    return this.#store.image
+  }
+
   /**
-   * The image, including every change that was acknowledged before the call. A client that has created a topic through one broker
-   * therefore finds it on any other. If the controller does not respond quickly, the image may be stale.
+   * Like {@link confirmedImage}, so a client that has created a topic through one broker finds it on any other. But if the controller
+   * does not respond quickly, the image may be stale: clients must find their brokers during an election.
    */
   async currentImage(): Promise<Image<Controller>> {
     await this.#catchUp()

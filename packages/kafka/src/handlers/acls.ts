@@ -1,7 +1,7 @@
 import { type AclFilter, filterFault, findAcls } from '@quorate/controller/internal'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
 import { CreateAcls, DeleteAcls, DescribeAcls } from '@quorate/kafka-protocol/messages'
-import { statusOf } from '../failure.ts'
+import { isFailure, statusOf } from '../failure.ts'
 import { serve } from './handler.ts'
 
 function filterOf(filter: KafkaRequest<typeof DescribeAcls>): AclFilter {
@@ -18,10 +18,11 @@ function filterOf(filter: KafkaRequest<typeof DescribeAcls>): AclFilter {
 
 export const describeAcls = serve(DescribeAcls, async (request, { access }, { controller }) => {
   const filter = filterOf(request)
-  const failed = access.denial('describe', 'cluster') ?? filterFault(filter)
-  if (failed !== undefined) return statusOf(failed)
+  const image =
+    access.denial('describe', 'cluster') ?? filterFault(filter) ?? (await controller.confirmedImage())
+  if (isFailure(image)) return statusOf(image)
   const byResource = Map.groupBy(
-    findAcls(await controller.currentImage(), filter),
+    findAcls(image, filter),
     ({ resourceType, patternType, resourceName }) => `${resourceType} ${patternType} ${resourceName}`,
   )
   return { errorMessage: null, resources: Array.from(byResource.values(), (acls) => ({ ...acls[0], acls })) }

@@ -71,7 +71,7 @@ function configsOf(
 }
 
 export const describeConfigs = serve(DescribeConfigs, async (request, call, services) => {
-  const image = await services.controller.currentImage()
+  const image = await services.controller.confirmedImage()
   const entries = new ConfigEntries(request)
   const results: NonNullable<KafkaResponse<typeof DescribeConfigs>['results']>[number][] = []
   // A resource that is named again is described once, with all the keys that were asked for.
@@ -82,7 +82,7 @@ export const describeConfigs = serve(DescribeConfigs, async (request, call, serv
     const configs =
       (results.length < maxDescribedResources ? undefined : tooManyResources) ??
       denial(call, 'describeConfigs', resource) ??
-      configsOf(image, resource, keys, services)
+      (isFailure(image) ? image : configsOf(image, resource, keys, services))
     results.push({
       ...resource,
       ...statusOf(configs),

@@ -33,7 +33,9 @@ export const describeQuorum = serve(DescribeQuorum, async (request, { access }, 
     return statusOf(failure('INVALID_REQUEST', `the request must name only partition 0 of ${metadataTopic}`))
   const members = access.denial('describe', 'cluster') ?? (await settle(() => store.members.list()))
   if (isFailure(members)) return statusOf(members)
-  await controller.currentImage()
+  // The offsets are this node's.
+  const image = await controller.confirmedImage()
+  if (isFailure(image)) return statusOf(image)
   const stateOf = (member: Member) => {
     const { id, lag, silentMs } = member
     const lastFetchTimestamp = silentMs === undefined ? -1 : clock.wallTime() - Math.round(silentMs)

@@ -14,9 +14,8 @@ import { serve } from './handler.ts'
 export const describeClientQuotas = serve(
   DescribeClientQuotas,
   async (request, { access }, { controller }) => {
-    const quotas =
-      access.denial('describeConfigs', 'cluster') ??
-      describeQuotas(await controller.currentImage(), request.components, request.strict)
+    const image = access.denial('describeConfigs', 'cluster') ?? (await controller.confirmedImage())
+    const quotas = isFailure(image) ? image : describeQuotas(image, request.components, request.strict)
     if (isFailure(quotas)) return { ...statusOf(quotas), entries: null }
     return {
       errorMessage: null,
@@ -52,10 +51,10 @@ export const alterClientQuotas = serve(AlterClientQuotas, async (request, call, 
 export const describeUserScramCredentials = serve(
   DescribeUserScramCredentials,
   async ({ users }, { access }, { controller }) => {
-    const denied = access.denial('describe', 'cluster')
-    if (denied !== undefined) return statusOf(denied)
+    const image = access.denial('describe', 'cluster') ?? (await controller.confirmedImage())
+    if (isFailure(image)) return statusOf(image)
     const names = users?.map(({ name }) => name)
-    const results = Array.from(describeCredentials(await controller.currentImage(), names), (result) => ({
+    const results = Array.from(describeCredentials(image, names), (result) => ({
       user: result.user,
       credentialInfos: result.credentials,
       ...statusOf(result),
