@@ -14,13 +14,17 @@ import type { Transaction } from './transaction.ts'
 type Procedure = ShardProcedure<'command' | 'query'>
 type Ports = Pick<Host, 'clock' | 'limits' | 'metrics' | 'report'>
 
+interface Run {
+  /** Those that it has made, also after an `await`. Undefined once it has ended: its timers and sockets can outlive it. */
+  refusals: Refusal[] | undefined
+}
+
 /** An asynchronous command or query fails after this long, because it holds its shard. Its ranges have a limit in bytes instead. */
 const maxRunMs = 1_000
 const maxMessageLength = 1_000
 const late = Symbol('late')
-/** The refusals that a run has made, also after an `await`. */
-const madeRefusals = new AsyncLocalStorage<Refusal[]>()
-collectRefusalsIn(madeRefusals)
+const runs = new AsyncLocalStorage<Run>()
+collectRefusalsIn(() => runs.getStore()?.refusals)
 /** Those of `tx`. Any other error of the application, such as one of another shard's client, says nothing about this call. */
 const keptCodes: ReadonlySet<string> = new Set<ShardErrorCode>([
   'SHARD_LIMIT_EXCEEDED',
@@ -49,7 +53,10 @@ export function runProcedure(
     const { code, message } = error as ShardError
     return errorOutcome(code, message)
   }
+  const refusals: Refusal[] = []
+  const run: Run = { refusals }
   const fail = (error: unknown): Uint8Array => {
+    run.refusals = undefined
     if (transaction.state === 'open') transaction.state = 'failed'
     transaction.overlay.clear()
     return failure(name, error, ports)
@@ -57,9 +64,9 @@ export function runProcedure(
   try {
     const tx: Record<string, TableView> = {}
     for (const as in procedure.uses) tx[as] = new TableView(procedure.uses[as]!, transaction, request)
-    const refusals: Refusal[] = []
-    const answer = madeRefusals.run(refusals, () => procedure.run(tx as never, input as never, atOf(request)))
+    const answer = runs.run(run, () => procedure.run(tx as never, input as never, atOf(request)))
     const end = (result: unknown): Uint8Array => {
+      run.refusals = undefined
       transaction.state = 'returned'
       if (transaction.pendingRanges > 0) throw new Error('it has returned without awaiting a range')
       const lost = refusals.find((refusal) => refusal !== result)

@@ -18,12 +18,8 @@ export class Refusal<Code extends string = string, Details = unknown> extends Er
 
 /** The refusals that the innermost running command made, to see that none is forgotten. */
 let made: Refusal[] | undefined
-let context: RefusalContext | undefined
-
-/** Finds the list of an asynchronous command. An `AsyncLocalStorage` is one, which this module cannot import, because it runs in browsers. */
-interface RefusalContext {
-  getStore(): Refusal[] | undefined
-}
+/** Finds the list of an asynchronous command. That takes an `AsyncLocalStorage`, which this module cannot import, because it runs in browsers. */
+let findList: (() => Refusal[] | undefined) | undefined
 
 /**
  * Creates a refusal. The command must return it, and then writes nothing.
@@ -35,14 +31,14 @@ export function refuse<const Code extends string, Details extends object = {}>(
   details: Details = {} as Details,
 ): Refusal<Code, Details> {
   const refusal = withoutStack(() => new Refusal(code, details))
-  const list = made ?? context?.getStore()
+  const list = made ?? findList?.()
   list?.push(refusal)
   return refusal
 }
 
-/** Makes `refuse` add to the list in `given`, outside a store's commands. A process has one such context. */
-export function collectRefusalsIn(given: RefusalContext): void {
-  context = given
+/** Makes `refuse` add to the list that `find` returns, outside a store's commands. A process has one such function. */
+export function collectRefusalsIn(find: () => Refusal[] | undefined): void {
+  findList = find
 }
 
 /** Runs `run`, and returns its result with the refusals that it created. */
