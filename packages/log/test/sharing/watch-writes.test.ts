@@ -4,12 +4,13 @@ import { Level } from 'level'
 import t from 'tap'
 import type { Test } from 'tap'
 import { createLog, openLog } from '../../src/index.ts'
-import type { Log } from '../../src/index.ts'
+import type { Log, LogDatabase } from '../../src/index.ts'
 import { isUnobserved } from '../../src/sharing/level.ts'
 
-type Native = Record<'_put' | '_batch' | '_clear', (...given: unknown[]) => Promise<void>>
+type Native = Record<'_put' | '_batch' | '_clear' | 'compactRange', (...given: unknown[]) => Promise<void>>
 
 const native = Level.prototype as unknown as Native
+const isPlain = (root: LogDatabase) => isUnobserved(root, root)
 const append = (log: Log) => log.append([{ payload: Buffer.from('x') }])
 
 /** A log in a sublevel of `root`, and the number of requests to flush since its creation. */
@@ -21,7 +22,7 @@ async function setUp(t: Test, root = new Level(t.testdir())) {
     await log.close()
     await root.close()
   })
-  const flushes = t.capture(root, 'compactRange', root.compactRange)
+  const flushes = t.capture(root as unknown as Native, 'compactRange', native.compactRange)
   return { root, database, log, flushes: () => flushes().length }
 }
 
@@ -62,9 +63,9 @@ t.test("the wrappers are hidden, and do not count as the caller's code", async (
   await root.open()
   const keys = Object.keys(root)
   await createLog({ database: root })
-  t.strictSame([Object.keys(root), isUnobserved(root, root)], [keys, true])
+  t.strictSame([Object.keys(root), isPlain(root)], [keys, true])
   t.capture(root as unknown as Native, '_batch', native['_batch'])
-  t.equal(isUnobserved(root, root), false)
+  t.equal(isPlain(root), false)
   await root.close()
 })
 
@@ -74,7 +75,7 @@ t.test("the caller's earlier wrapper stays, and gets each batch", async (t) => {
   const { log } = await setUp(t, root)
   batches()
   await append(log)
-  t.strictSame([batches().length, isUnobserved(root, root)], [1, false])
+  t.strictSame([batches().length, isPlain(root)], [1, false])
 })
 
 t.test("a failed write that a hook starts inside a log's write is noticed", async (t) => {
@@ -109,9 +110,9 @@ t.test('a caller whose writes keep failing starves no log', async (t) => {
   t.capture(native, '_put', () => Promise.reject(new Error('too large')))
   const fail = () => root.put('a', '').catch(() => undefined)
   let flushes = 0
-  t.capture(root, 'compactRange', async (...range: Parameters<Level['compactRange']>) => {
+  t.capture(root as unknown as Native, 'compactRange', async (...range: unknown[]) => {
     if ((flushes += 1) < 20) await fail()
-    return Level.prototype.compactRange.apply(root, range)
+    return native.compactRange.apply(root, range)
   })
   await fail()
   await append(log)
