@@ -10,7 +10,6 @@ export interface Level extends LogDatabase {
   readonly status?: unknown
   on?(event: 'closed', listener: () => void): unknown
   listenerCount?(event: 'write'): number
-  _chainedBatch?(): { readonly db: Level; close(): Promise<void> }
 }
 
 /**

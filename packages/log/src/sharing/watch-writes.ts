@@ -2,7 +2,12 @@
  * abstract-level tells only a write's caller of its failure. So this module wraps the methods that it documents for implementers,
  * through which the writes of a database and of all its sublevels reach LevelDB. A wrapper changes no argument and no result.
  */
-import type { Level } from './level.ts'
+
+/** What abstract-level has for its implementers. */
+interface Watched {
+  readonly hooks?: object
+  _chainedBatch?(): { readonly db: Watched; close(): Promise<void> }
+}
 
 type Method = (this: object, ...given: unknown[]) => unknown
 type OnWrite = (writing: Promise<unknown>) => void
@@ -14,7 +19,7 @@ const watchers = new WeakMap<object, OnWrite>()
 const watchedBatchClasses = new WeakSet<object>()
 
 /** Calls `onWrite` whenever a write to `root` starts. Call it once, while `root` is open. It ignores what is not an abstract-level database. */
-export function watchWrites(root: Level, onWrite: OnWrite): void {
+export function watchWrites(root: Watched, onWrite: OnWrite): void {
   if (root.hooks === undefined || root['_chainedBatch'] === undefined) return
   for (const name of ['_put', '_del', '_batch', '_clear']) wrap(root, name, () => onWrite)
   watchers.set(root.hooks, onWrite)
