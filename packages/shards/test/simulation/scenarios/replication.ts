@@ -59,13 +59,15 @@ export const replication: Scenarios = {
   /** The restart empties every server's recent groups. */
   crashDuringWrite: {
     async run(context, leader) {
-      const { run, system, counts } = context
+      const { run, system, counts, profile } = context
       await orphan(context, leader)
       await system.kill(...ids)
       await healed(context)
       await run.until('idle replicas differ', () => system.isEqual)
       // A typed client repeats its call, which a new leader can run before the old one is back. That overwrites the old one's write.
-      const allowed = Number(system.hasTables && system.partitions[0]!.leader !== leader)
+      // Under a minimum of 1, the old leader can run it alone, which leaves both followers two groups behind.
+      const copies = profile.minimum === 1 ? 2 : Number(system.partitions[0]!.leader !== leader)
+      const allowed = system.hasTables ? copies : 0
       assert((counts['installed snapshots'] ?? 0) <= allowed, 'a crash of all servers has cost a snapshot')
     },
   },
