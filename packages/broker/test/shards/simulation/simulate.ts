@@ -125,6 +125,10 @@ async function checkRecovery(context: Context): Promise<void> {
   const { confirmed } = clients
   await repair(context)
   await run.pass(3_000)
+  // A move to a server that was unregistered is refused until it has returned.
+  await run.until('a server does not register', () =>
+    ids.every((id) => system.cluster.image.brokers.get(id) !== undefined),
+  )
   for (const { partitionId, replicas, removingReplicas } of system.partitions)
     if (replicas.length - removingReplicas.length < 3)
       await clock.settle(system.move(partitionId, someServers()))
