@@ -49,7 +49,7 @@ export class RootDatabase {
   /** The number of failures whose write-ahead logs are gone. */
   #repaired = 0
   #flushing: Promise<void> | undefined
-  /** Until this many failures are repaired, reads return a log's write that may be only in a torn file. */
+  /** Until this many failures are repaired, reads may return a write that is only in a torn file. */
   #undurableUntil = 0
 
   constructor(level: Level) {
@@ -64,7 +64,7 @@ export class RootDatabase {
     if (level.compactRange === undefined || typeof level.location !== 'string' || ownDatabases.has(level))
       return
     // A write of the caller may have failed already, and nothing shows whether one has.
-    this.#failures = 1
+    this.#failures = this.#undurableUntil = 1
     watchWrites(level, (writing) => {
       if (!this.#isStartingUnobserved) this.#track(writing, true)
     })

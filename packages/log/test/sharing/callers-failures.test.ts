@@ -118,6 +118,17 @@ for (const exists of [true, false])
     },
   )
 
+t.test('the opening replaces the write-ahead log, so that the first append needs no flush', async (t) => {
+  const earlier = await openRoot(t)
+  await createLog({ database: earlier })
+  await earlier.close()
+  await using root = new Level(earlier.location)
+  await using log = await openLog({ database: root })
+  const files = readdirSync(root.location)
+  await append(log)
+  t.same(readdirSync(root.location), files)
+})
+
 t.test('a chained batch that is older than the first log is watched too', { skip }, async (t) => {
   const root = await openRoot(t)
   const batch = root.batch().put('a', value)
