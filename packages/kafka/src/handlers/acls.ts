@@ -2,6 +2,7 @@ import { type AclFilter, filterFault, findAcls } from '@quorate/controller/inter
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
 import { CreateAcls, DeleteAcls, DescribeAcls } from '@quorate/kafka-protocol/messages'
 import { isFailure, statusOf } from '../failure.ts'
+import { confirmedImage } from './confirmed-image.ts'
 import { serve } from './handler.ts'
 
 function filterOf(filter: KafkaRequest<typeof DescribeAcls>): AclFilter {
@@ -16,10 +17,10 @@ function filterOf(filter: KafkaRequest<typeof DescribeAcls>): AclFilter {
   }
 }
 
-export const describeAcls = serve(DescribeAcls, async (request, { access }, { controller }) => {
+export const describeAcls = serve(DescribeAcls, async (request, call, services) => {
   const filter = filterOf(request)
   const image =
-    access.denial('describe', 'cluster') ?? filterFault(filter) ?? (await controller.confirmedImage())
+    call.access.denial('describe', 'cluster') ?? filterFault(filter) ?? (await confirmedImage(call, services))
   if (isFailure(image)) return statusOf(image)
   const byResource = Map.groupBy(
     findAcls(image, filter),

@@ -9,10 +9,12 @@ import { ConfigSource } from '@quorate/controller/internal'
 import type { KafkaResponse } from '@quorate/kafka-protocol/codec'
 import { AlterConfigs, DescribeConfigs, IncrementalAlterConfigs } from '@quorate/kafka-protocol/messages'
 import type { Image } from '@quorate/store'
+import { RpcError } from '@quorate/transport'
 import { ConfigEntries } from '../cluster/config-entries.ts'
 import { warnOfIgnoredConfigs } from '../cluster/config-warnings.ts'
 import { staticConfigs, withGroupDefault } from '../cluster/static-configs.ts'
 import { type Failure, failure, isFailure, statusOf } from '../failure.ts'
+import { confirmedImage } from './confirmed-image.ts'
 import { type Call, serve, type Services } from './handler.ts'
 
 interface Resource {
@@ -71,7 +73,9 @@ function configsOf(
 }
 
 export const describeConfigs = serve(DescribeConfigs, async (request, call, services) => {
-  const image = await services.controller.confirmedImage()
+  const image = await confirmedImage(call, services)
+  // This response has errors only for each resource. kafka-python ignores those, and its next AlterConfigs would reset the configs.
+  if (isFailure(image)) throw new RpcError(image.error, image.message ?? image.error, {}, { retriable: true })
   const entries = new ConfigEntries(request)
   const results: NonNullable<KafkaResponse<typeof DescribeConfigs>['results']>[number][] = []
   // A resource that is named again is described once, with all the keys that were asked for.
@@ -82,7 +86,7 @@ export const describeConfigs = serve(DescribeConfigs, async (request, call, serv
     const configs =
       (results.length < maxDescribedResources ? undefined : tooManyResources) ??
       denial(call, 'describeConfigs', resource) ??
-      (isFailure(image) ? image : configsOf(image, resource, keys, services))
+      configsOf(image, resource, keys, services)
     results.push({
       ...resource,
       ...statusOf(configs),

@@ -12,6 +12,7 @@ import {
 import type { Member } from '@quorate/store'
 import { settle } from '../cluster/controller-link.ts'
 import { type Failure, failure, isFailure, statusOf } from '../failure.ts'
+import { confirmedImage } from './confirmed-image.ts'
 import { type Call, serve, type Services } from './handler.ts'
 
 const metadataTopic = '__cluster_metadata'
@@ -27,14 +28,14 @@ function listenersOf({ address = '' }: Member) {
   return endPoint.port === noPort ? [] : [{ name: 'CONTROLLER', ...endPoint }]
 }
 
-export const describeQuorum = serve(DescribeQuorum, async (request, { access }, services) => {
-  const { store, controller, clock } = services
+export const describeQuorum = serve(DescribeQuorum, async (request, call, services) => {
+  const { store, clock } = services
   if (request.topics.length !== 1 || request.topics[0]!.partitions.length !== 1)
     return statusOf(failure('INVALID_REQUEST', `the request must name only partition 0 of ${metadataTopic}`))
-  const members = access.denial('describe', 'cluster') ?? (await settle(() => store.members.list()))
+  const members = call.access.denial('describe', 'cluster') ?? (await settle(() => store.members.list()))
   if (isFailure(members)) return statusOf(members)
   // The offsets are this node's.
-  const image = await controller.confirmedImage()
+  const image = await confirmedImage(call, services)
   if (isFailure(image)) return statusOf(image)
   const stateOf = (member: Member) => {
     const { id, lag, silentMs } = member

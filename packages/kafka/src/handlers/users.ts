@@ -9,23 +9,21 @@ import {
   DescribeUserScramCredentials,
 } from '@quorate/kafka-protocol/messages'
 import { isFailure, statusOf } from '../failure.ts'
+import { confirmedImage } from './confirmed-image.ts'
 import { serve } from './handler.ts'
 
-export const describeClientQuotas = serve(
-  DescribeClientQuotas,
-  async (request, { access }, { controller }) => {
-    const image = access.denial('describeConfigs', 'cluster') ?? (await controller.confirmedImage())
-    const quotas = isFailure(image) ? image : describeQuotas(image, request.components, request.strict)
-    if (isFailure(quotas)) return { ...statusOf(quotas), entries: null }
-    return {
-      errorMessage: null,
-      entries: quotas.map(({ entity, values }) => ({
-        entity,
-        values: Object.entries(values).map(([key, value]) => ({ key, value })),
-      })),
-    }
-  },
-)
+export const describeClientQuotas = serve(DescribeClientQuotas, async (request, call, services) => {
+  const image = call.access.denial('describeConfigs', 'cluster') ?? (await confirmedImage(call, services))
+  const quotas = isFailure(image) ? image : describeQuotas(image, request.components, request.strict)
+  if (isFailure(quotas)) return { ...statusOf(quotas), entries: null }
+  return {
+    errorMessage: null,
+    entries: quotas.map(({ entity, values }) => ({
+      entity,
+      values: Object.entries(values).map(([key, value]) => ({ key, value })),
+    })),
+  }
+})
 
 export const alterClientQuotas = serve(AlterClientQuotas, async (request, call, { controller, logger }) => {
   const denied = call.access.denial('alterConfigs', 'cluster')
@@ -50,8 +48,8 @@ export const alterClientQuotas = serve(AlterClientQuotas, async (request, call, 
 
 export const describeUserScramCredentials = serve(
   DescribeUserScramCredentials,
-  async ({ users }, { access }, { controller }) => {
-    const image = access.denial('describe', 'cluster') ?? (await controller.confirmedImage())
+  async ({ users }, call, services) => {
+    const image = call.access.denial('describe', 'cluster') ?? (await confirmedImage(call, services))
     if (isFailure(image)) return statusOf(image)
     const names = users?.map(({ name }) => name)
     const results = Array.from(describeCredentials(image, names), (result) => ({

@@ -84,11 +84,14 @@ t.test('a description times out while the broker lags, and succeeds when it is r
   const { controller, transport, connected, describeAll } = await start(t)
   transport.lag()
   await controller.execute.createTopics({ topics: [{ name: 'unseen' }] })
-  const described = describeAll()
+  const { configs, ...others } = describing
+  const closed = t.rejects(connected(configs), /closed the connection/)
+  const described = Promise.all(Object.values(others).map((each) => connected<Status>(each)))
   const metadata = connected((client) => client.request(api.Metadata, { topics: null }))
   const [describedMs, metadataMs] = await Promise.all([msOf(described), msOf(metadata)])
   for (const status of await described)
     t.match(status, { errorCode: KafkaCode.REQUEST_TIMED_OUT, errorMessage: /^repeat the request/ })
+  await closed
   t.ok(describedMs < 8_500, `${describedMs} ms`)
   t.has(await metadata, { topics: [{ name: 't', errorCode: 0 }] })
   t.ok(metadataMs < 600, `${metadataMs} ms`)
@@ -104,6 +107,17 @@ t.test('descriptions outlast an election, and Metadata does not wait for it', as
   const metadataMs = await msOf(cluster.connected((client) => client.request(api.Metadata, { topics: null })))
   t.ok(metadataMs < 600, `${metadataMs} ms`)
   for (const { errorCode } of await described) t.equal(errorCode, 0)
+})
+
+t.test('waiting descriptions give their memory to the requests of other connections', async (t) => {
+  const { controller, transport, connected } = await start(t)
+  transport.lag()
+  await controller.execute.createTopics({ topics: [{ name: 'unseen' }] })
+  const described = Promise.all(Array.from({ length: 30 }, () => connected(describing.reassignments)))
+  await sleep(400)
+  const listedMs = await msOf(connected((client) => client.request(api.ListGroups, {})))
+  t.ok(listedMs < 2_500, `${listedMs} ms`)
+  for (const { errorCode } of await described) t.equal(errorCode, KafkaCode.REQUEST_TIMED_OUT)
 })
 
 t.test('a waiting description does not delay the closing of its broker', async (t) => {
