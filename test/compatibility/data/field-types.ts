@@ -21,7 +21,7 @@ async function contentsOf(store: Store<typeof definition>): Promise<unknown> {
   }
 }
 
-/** A directory and a backup with `field-types-1`, which lists a key in lower case and a record of an enum. */
+/** A directory and a backup that record the types of a key in lower case and of a record of an enum: under `field-types-1` in release 0.13, and `types-1` later. */
 export const fieldTypes: Fixture = {
   async write(path) {
     await using store = await openStore(definition, { path: join(path, 'store'), ...onDay(0) })

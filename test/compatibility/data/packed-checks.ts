@@ -1,6 +1,7 @@
+import assert from 'node:assert/strict'
 import { join } from 'node:path'
+import { silentLogger } from '@quorate/base'
 import { backupStore, command, event, openStore, restoreStore } from '@quorate/store'
-import { until } from '@quorate/testkit'
 import { z } from 'zod'
 import type { Fixture } from './fixture.ts'
 import { observed, onDay } from './observed.ts'
@@ -12,16 +13,16 @@ function contactsWith(shape: z.ZodRawShape) {
   return { listed, list: command({ listed }, fields, (tx, input) => tx.listed(input)) }
 }
 
-// The types alone refuse the change from the first to the second.
 const anonymous = contactsWith({})
 const named = contactsWith({ name: z.string() })
+const either = contactsWith({ name: z.string().optional() })
 
 async function deploy(path: string, definition: typeof named, contacts: Record<string, unknown>[]) {
   await using store = await openStore(definition, { path, ...onDay(0) })
   await store.execute.list({ contacts: new Set(contacts) })
 }
 
-/** Both keys of `packed-checks-1`: a backup has `checked`, and a directory has `accepted`. */
+/** A backup and a directory in which events have passed a narrower type. Releases up to 0.13 noted that under `packed-checks-1`. */
 export const packedChecks: Fixture = {
   async write(path) {
     const directory = join(path, 'store')
@@ -33,9 +34,9 @@ export const packedChecks: Fixture = {
     await deploy(directory, named, [{ name: 'Zoë' }])
     await deploy(directory, anonymous, [{}])
   },
+  obsoleteKeys: ['warnings'],
   async read(path) {
     using seen = observed()
-    // Without `checked`, a restore goes by the types.
     await using restored = await restoreStore(named, join(path, 'checked.backup'), {
       path: join(path, 'restored'),
       ...onDay(1),
@@ -43,15 +44,14 @@ export const packedChecks: Fixture = {
     })
     await restored.execute.list({ contacts: new Set([{ name: 'new' }]) })
 
-    // Without `accepted`, the store would not warn of the last event, which lacks a name.
-    const warnings: unknown[] = []
-    const warn = (fields: object): void => void warnings.push(Reflect.get(fields, 'code'))
-    const logger = { ...seen.options.logger, warn }
-    await using store = await openStore(named, { path: join(path, 'store'), ...onDay(1), logger })
-    await until(() => warnings.includes('STORE_RULE_VIOLATED'))
+    // The last event lacks a name, whatever an earlier check has noted.
+    const options = { path: join(path, 'store'), ...onDay(1), ...seen.options }
+    await assert.rejects(openStore(named, { ...options, logger: silentLogger }), {
+      code: 'STORE_DEFINITION_CHANGED',
+    })
+    await using store = await openStore(either, options)
     await store.execute.list({ contacts: new Set([{ name: 'new' }]) })
     return {
-      warnings,
       restored: await Array.fromAsync(restored.events({}), ({ data }) => data),
       events: await Array.fromAsync(store.events({}), ({ data }) => data),
     }

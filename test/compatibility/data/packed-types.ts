@@ -21,14 +21,8 @@ function pagesWith(text: z.ZodType) {
 }
 
 /** Opens the store with that type, and writes the page `id`. @returns what it held before */
-async function deploy(
-  path: string,
-  type: z.ZodType,
-  id: string,
-  text: unknown,
-  ...warnings: string[]
-): Promise<unknown> {
-  using seen = observed(...warnings)
+async function deploy(path: string, type: z.ZodType, id: string, text: unknown): Promise<unknown> {
+  using seen = observed()
   await using store = await openStore(pagesWith(type), { path, ...onDay(0), ...seen.options })
   const events = await Array.fromAsync(store.events({}), ({ data }) => data)
   const rows = [...store.image.pages]
@@ -45,12 +39,12 @@ export const packedTypes: Fixture = {
     await deploy(path, z.string().nullable(), 'second', 'text')
   },
   async read(path) {
-    // Without the recorded types, the store would open and only warn.
-    await assert.rejects(openStore(pagesWith(z.number()), { path, logger: silentLogger }), {
-      code: 'STORE_DEFINITION_CHANGED',
-    })
-    // That event contradicts this type, so only its recorded checksum shows that it is a rollback, which opens and warns.
-    await deploy(path, z.string(), 'rolled back', 'text', 'STORE_RULE_VIOLATED')
+    // That event contradicts the first type, so its rollback is refused too.
+    for (const type of [z.number(), z.string()])
+      await assert.rejects(openStore(pagesWith(type), { path, ...onDay(0), logger: silentLogger }), {
+        code: 'STORE_DEFINITION_CHANGED',
+      })
+    await deploy(path, z.string().nullable(), 'rolled back', 'text')
     return deploy(path, z.string().nullable(), 'new', null)
   },
 }

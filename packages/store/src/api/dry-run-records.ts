@@ -4,17 +4,21 @@ import type { StoreNode } from '../assembly/store-node.ts'
 import { decodeStored, unknownEvent } from '../client/events/event-decoder.ts'
 import { StoreError } from '../errors.ts'
 import { offsetOfSnapshot } from '../node/replica/snapshot.ts'
-import { retained } from '../node/schema/stored-misfits.ts'
+import { isOnlyInLog, retained } from '../node/schema/stored-misfits.ts'
 import { bytesPerTurn } from '../node/watch/earlier-state.ts'
 import { isErasure } from '../protocol/history/erasure.ts'
 import type { EventEntry } from '../protocol/history/history-entry.ts'
 import type { Any } from '../schema/definition/any.ts'
 import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
 import type { DryRun } from '../state-machine/migrations/dry-run.ts'
-import type { Misfit } from '../state-machine/migrations/record-check.ts'
+import type { Misfit } from '../state-machine/migrations/type-check.ts'
 import { recordsInSnapshot } from './offline/snapshot-records.ts'
 
-type RejectedEvent = Omit<Misfit, 'id'>
+interface RejectedEvent {
+  readonly offset: number
+  readonly type: string
+  readonly message: string
+}
 
 interface EventFindings {
   readonly checked: number
@@ -22,42 +26,50 @@ interface EventFindings {
   readonly listed: readonly RejectedEvent[]
 }
 
-/** Checks the events of the permanent history, and those in the log that a leader would check. */
+/** Checks the events of the permanent history, and those in the log that a start would check. */
 export async function eventFindings(
   node: StoreNode<Any>,
   catalog: EventCatalog,
-  { recordChecks }: DryRun,
+  { types }: DryRun,
   { until, maxListed, signal }: { until: number; maxListed: number; signal: AbortSignal | undefined },
 ): Promise<EventFindings | undefined> {
   const { historyStart, eventHistory, parts } = node
   const events = { checked: 0, rejected: 0, listed: [] as RejectedEvent[] }
+  const listed = new Set<number>()
   const add = ({ offset, type, message }: RejectedEvent): void => {
+    listed.add(offset)
     if (++events.rejected <= maxListed) events.listed.push({ offset, type, message })
   }
-  const misfitOf = (record: Uint8Array, offset: number): Misfit | undefined =>
-    recordChecks.flatMap((check) => [...check.check(record, offset - 1)]).find(Boolean)
+  const rejectionsIn = (
+    records: Uint8Array,
+    after: number,
+    isWanted: (handler: Misfit['handler']) => boolean = () => true,
+  ): RejectedEvent[] =>
+    [...types.inRecords(records, after)].flatMap((misfit) =>
+      misfit && isWanted(misfit.handler)
+        ? [{ offset: misfit.offset!, type: misfit.handler.slot.name, message: misfit.message }]
+        : [],
+    )
   if (historyStart !== undefined) {
     for await (const page of (await eventHistory.export(signal)).events(historyStart, until)) {
       for (const event of page) {
         if (isErasure(event.record)) continue
         events.checked += 1
         const rejected =
-          rejectionOf(event, catalog, eventHistory.recordedNames) ?? misfitOf(event.record, event.offset)
+          rejectionsIn(event.record, event.offset - 1)[0] ??
+          rejectionOf(event, catalog, eventHistory.recordedNames)
         if (rejected !== undefined) add(rejected)
       }
       await sleep(parts.clock, 0, signal)
     }
   }
-  // A permanent history lacks the records of folds.
-  const isInLog = (id: string): boolean => historyStart === undefined || catalog.fieldsOf(id) === undefined
-  if (recordChecks.some(({ typeIds }) => [...typeIds].some(isInLog))) {
+  const isInLog = (handler: Misfit['handler']): boolean =>
+    isOnlyInLog(handler, node.replicated().history, historyStart !== undefined)
+  if (types.records.some(isInLog)) {
     for await (const { records, after } of pacedLog(node, 0, until, signal)) {
-      const found = recordChecks.flatMap((check) =>
-        [...check.check(records, after)].filter((each) => each !== undefined),
-      )
       if (historyStart === undefined) catalog.scan(records, () => (events.checked += 1))
-      for (const [misfit] of Map.groupBy(found, ({ offset }) => offset).values())
-        if (isInLog(misfit!.id)) add(misfit!)
+      for (const rejected of rejectionsIn(records, after, isInLog))
+        if (!listed.has(rejected.offset)) add(rejected)
     }
   }
   return historyStart === undefined && events.rejected === 0 ? undefined : events

@@ -45,7 +45,7 @@ export interface DryRunReport {
 }
 
 /**
- * Reports the rows and the stored events of a running store that `next` would reject or warn of. It runs the migrations and the changed rules of `next` on this
+ * Reports the rows and the stored events of a running store that `next` would reject. It runs the migrations and the changed rules of `next` on this
  * node's image, in steps. It writes nothing, and retains only the values of unique indexes.
  *
  *     const { ok, rows } = await dryRunUpgrade(store, nextDefinition)
@@ -72,8 +72,7 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
   const report = { offset: state.offset, problems: [], checked: 0, rejected: 0, rows: [] as RejectedRow[] }
   try {
     schema.assertCompatible(recorded)
-    schema.assertPackedTypes(recorded)
-    await node.eventTypes.dryRun(upgraded, recorded, signal)
+    schema.assertDeclared(recorded)
   } catch (error) {
     if (!(error instanceof StoreError) || error.code !== 'STORE_DEFINITION_CHANGED') throw error
     return { ok: false, ...report, problems: error.details['problems'] as string[] }

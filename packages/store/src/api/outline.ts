@@ -9,7 +9,7 @@ import { differences } from '../schema/evolution/outline-changes.ts'
  * @throws STORE_DEFINITION_INVALID
  */
 export function outline(definition: Definition): Outline {
-  return passiveEngineOf(definition).schema.packed.outline
+  return passiveEngineOf(definition).schema.types.packed.outline
 }
 
 /** An {@link outline} as the compiler sees it in a JSON file. */
@@ -25,7 +25,7 @@ export type JsonOutline = Readonly<Record<string, { readonly name: string; reado
 export function incompatibilities(older: JsonOutline, definition: Definition): string[] {
   const engine = passiveEngineOf(definition)
   return [
-    ...differences(older as Outline, engine.outline),
-    ...engine.schema.packed.differencesFrom(older as Outline),
+    ...differences(engine.schema.types.withPipes(older as Outline, false), engine.outline),
+    ...engine.schema.types.packed.differencesFrom(older as Outline),
   ]
 }

@@ -20,7 +20,6 @@ export interface CommandParts {
   readonly replica: Pick<Replica, 'history' | 'spans'>
   /** @throws STORE_CLOSED, STORE_FAILED */
   readonly replicated: () => Replicated
-  readonly hasAcceptedTypes: () => boolean
   readonly time: LogTime
   readonly meter: StoreMeter | undefined
   readonly tracer: Tracer
@@ -46,7 +45,6 @@ export function nodeCommands<D extends Definition>(
     folded: replicated,
     restoredAt: () => replicated().sessions.restoredAt,
     wantsSpans: () => options.archiver !== undefined || replica.spans.length > 0,
-    hasAcceptedTypes: parts.hasAcceptedTypes,
     taggers: history.comparison.taggers,
     history: new TransactionHistory({
       catalog: engine.events,

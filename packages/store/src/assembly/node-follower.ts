@@ -6,6 +6,7 @@ import type { Observer } from '../node/metrics/observer.ts'
 import type { StoreMeter } from '../node/metrics/store-meter.ts'
 import type { Mover } from './mover.ts'
 import type { Replica } from '../node/replica/replica.ts'
+import type { TypeGuard } from '../node/schema/type-guard.ts'
 import type { NodeTables } from '../node/tables/node-tables.ts'
 import type { Milestones } from '../node/watch/milestones.ts'
 import type { Purges } from '../node/purge/purges.ts'
@@ -17,6 +18,7 @@ export interface FollowingParts extends Required<Pick<Follower, 'leadership' | '
   readonly milestones: Milestones
   readonly history: EventHistory
   readonly purges: Purges
+  readonly types: Pick<TypeGuard, 'isInDoubt'>
   readonly mover: Mover
   readonly observer: Observer
   readonly meter: StoreMeter | undefined
@@ -68,7 +70,7 @@ export function followerOf(parts: FollowingParts): Follower {
     pendingPurge: () => replica.purge?.next?.position,
     hasMoved: () => replica.folded.last.id === finalBatch,
     shouldLead,
-    canSnapshot: () => replica.canSnapshot,
+    canSnapshot: () => replica.canSnapshot && !parts.types.isInDoubt,
     snapshot: () => {
       const pieces = purges.measured(replica.snapshot())
       observer.snapshotBegan(replica.folded)

@@ -9,7 +9,6 @@ import type { Caller } from '../client/calls/caller.ts'
 import type { Engine } from '../state-machine/engine.ts'
 import type { EventHistory } from './event-history.ts'
 import type { StoreNodeOptions } from './node-options.ts'
-import type { EventTypeGuard } from './schema/event-type-guard.ts'
 
 /** What a backup and an archive need of the node whose state they copy. */
 export interface SourceNode<D extends Definition> {
@@ -22,7 +21,6 @@ export interface SourceNode<D extends Definition> {
   readonly restoredAt: number
   readonly historyStart: number | undefined
   readonly eventHistory: EventHistory
-  readonly eventTypes: Pick<EventTypeGuard, 'withCheck'>
   readonly commands: Pick<Caller, 'call'>
   replicated(): Replicated
   confirm(options?: { readonly signal?: AbortSignal }): Promise<number>
@@ -102,10 +100,8 @@ function imageOf<D extends Definition>(
   const { engine, clock, ordering } = node.parts
   // A restored store begins a log and a lineage of its own, so it has no use for the spans.
   const { history: kept, spans: _, ...rest } = node.replicated()
-  const memberSchemas = node.eventTypes.withCheck(rest.memberSchemas)
   const replicated = {
     ...rest,
-    memberSchemas,
     unfinished: [],
     purge: undefined,
     history: kept && source?.describe(kept),

@@ -61,7 +61,7 @@ const changes: Readonly<Record<string, Change>> = {
   'made a union': kept(text, z.union([z.int(), text])),
   'a tighter rule': kept(text, text.max(3)),
   'an enum value less': kept(z.enum(['x', 'y']), z.enum(['x'])),
-  'made required': kept(text.optional(), text, ['table']),
+  'made required': kept(text.optional(), text),
   'a rename': renamed(text),
   'a rename of an optional field': renamed(text.optional()),
   'a rename of a field with a default': renamed(text.default('y')),

@@ -1,5 +1,4 @@
 // Virtual time.
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLogger, sleep, systemClock } from '@quorate/base'
 import t from 'tap'
@@ -12,13 +11,9 @@ import {
   moveStore,
   restoreStore,
   value,
-  verifyBackup,
 } from '../../src/index.ts'
-import { announcementOf } from '../../src/protocol/announcements.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
-import { engineOf } from '../../src/state-machine/engine.ts'
-import { collecting, deploy, holding, open, withOptions, withoutProofs } from '../support/packed.ts'
-import { threeNodes } from '../support/three-nodes.ts'
+import { collecting, deploy, holding, open, withOptions } from '../support/packed.ts'
 import { backends, inMemory } from '../support/versions.ts'
 
 const { object, literal } = z
@@ -31,7 +26,6 @@ const idle = () => sleep(systemClock, 1000)
 const permanent = { history: 'permanent' }
 const withFax = setOf(object({ fax: s.optional() }))
 const verified = setOf(object({ verified: z.boolean().optional() }))
-const fax = one({ fax: '1' })
 
 const edits: Record<string, readonly [before: z.ZodType, after: z.ZodType, fit: unknown, misfit?: unknown]> =
   {
@@ -65,7 +59,7 @@ const edits: Record<string, readonly [before: z.ZodType, after: z.ZodType, fit: 
     ],
   }
 
-t.test('the stored events decide about a change that the types would refuse', async (t) => {
+t.test('the stored events decide about a change that is no widening', async (t) => {
   for (const [name, [before, after, fit, misfit]] of Object.entries(edits)) {
     const place = inMemory()
     await deploy(setOf(before), place, one(fit))
@@ -88,7 +82,7 @@ for (const [name, backend] of Object.entries(backends)) {
         await store.execute.put({ v: one({}) })
         t.match(await dryRunUpgrade(store, withFax), { ok: true })
         await store.execute.put({ v: one({ verified: true }) })
-        t.match(await dryRunUpgrade(store, withFax), { ok: false, problems: { 0: /at offset 5/ } })
+        t.match(await dryRunUpgrade(store, withFax), { ok: false, events: { listed: [{ offset: 5 }] } })
         await idle()
         await store.close()
         t.same(warnings, [])
@@ -98,31 +92,17 @@ for (const [name, backend] of Object.entries(backends)) {
   }
 }
 
-t.test(
-  'a restore, a move and a node without the events follow the log, and until then the types',
-  async (t) => {
-    const file = join(t.testdir(), 'backup')
-    const place = inMemory()
-    const quiet = () => withOptions(inMemory(), { logger: silentLogger })
-    await using first = await open(withFax, place)
-    await first.execute.put({ v: one({}) })
-    await backupStore(first, file)
-    await first.close()
-    await t.rejects(restoreStore(verified, file, await quiet()()), refusal(/fax was replaced/))
-    const eventless = quiet()
-    await (await restoreStore(withFax, file, await eventless())).close()
-    await t.rejects(deploy(verified, eventless), refusal(/fax was replaced.*lacks the events/))
-
-    await using second = await open(verified, place)
-    await backupStore(second, file)
-    const [restored, moved] = [quiet(), quiet()]
-    await (await restoreStore(verified, file, await restored())).close()
-    await (await moveStore(second, await moved())).close()
-    await t.resolves(deploy(withFax, restored), 'a deployment without a write leaves the recorded types')
-    for (const target of [restored, moved, restored, moved])
-      await t.resolves(deploy(verified, target, one({ verified: true })))
-  },
-)
+t.test('a restore, a move and a node without the events accept such a change', async (t) => {
+  const file = join(t.testdir(), 'backup')
+  const quiet = () => withOptions(inMemory(), { logger: silentLogger })
+  const [restored, moved] = [quiet(), quiet()]
+  await using first = await open(withFax, inMemory())
+  await first.execute.put({ v: one({}) })
+  await backupStore(first, file)
+  await (await restoreStore(verified, file, await restored())).close()
+  await (await moveStore(first, await moved())).close()
+  for (const target of [restored, moved]) await t.resolves(deploy(verified, target, one({ verified: true })))
+})
 
 t.test('an erased event counts until no replay runs its changes', async (t) => {
   const counting = (item: z.ZodType): Any => {
@@ -136,68 +116,10 @@ t.test('an erased event counts until no replay runs its changes', async (t) => {
   await first.execute.put({ v: one(1) })
   await first.execute.forget({}, { erase: { types: ['r'] } })
   await first.execute.put({ v: one('a') })
-  t.match(await dryRunUpgrade(first, counting(s)), { ok: false, problems: { 0: /at offset 1/ } })
+  t.match(await dryRunUpgrade(first, counting(s)), { ok: false, events: { listed: [{ offset: 1 }] } })
   await first.purge()
   await first.close()
   await t.resolves(deploy(counting(s), place, one('b')))
-})
-
-t.test('a follower is refused for a misfit that was written while it was down', async (t) => {
-  const cluster = await threeNodes(t)
-  await cluster.openAll(withFax, () => permanent)
-  await cluster.node(1).execute.put({ v: one({}) })
-  await cluster.node(1).close()
-  await cluster.node(3).execute.put({ v: fax })
-  await t.rejects(cluster.open(1, verified), refusal(/at offset 2/))
-})
-
-for (const isRecorded of [false, true]) {
-  t.test(`an older leader's misfit ${isRecorded ? 'after' : 'before'} the record only warns`, async (t) => {
-    const cluster = await threeNodes(t)
-    const write = async (id: number, v: unknown): Promise<void> => {
-      await cluster.node(id).members.transferLeadership(id)
-      await cluster.node(id).execute.put({ v })
-      await idle()
-    }
-    const warnings = () => cluster.logged.filter(({ code }) => code === 'STORE_RULE_VIOLATED')
-    await cluster.openAll(withFax)
-    await write(3, one({}))
-    await cluster.upgrade(1, verified)
-    await write(isRecorded ? 1 : 3, one({}))
-    await write(3, fax)
-    await cluster.upgrade(2, verified)
-    t.same(warnings(), [])
-    await write(2, one({ verified: true }))
-    await cluster.upgrade(3, verified)
-    await write(3, one({}))
-    t.match(warnings(), { length: 1, 0: { id: 2, message: /fax is stored.*at offset 3/ } })
-  })
-}
-
-t.test('a wider type that writes again only causes a warning', async (t) => {
-  const { logger, warnings } = collecting()
-  const place = inMemory()
-  await deploy(setOf(object({})), place, new Set())
-  await deploy(setOf(object({ n })), place, new Set())
-  await deploy(setOf(object({})), place, one({}))
-  await using _ = await open(setOf(object({ n })), place, { logger })
-  await idle()
-  t.match(warnings, [/STORE_RULE_VIOLATED r\.v\.\*\.n is missing \(at offset 3\)/])
-})
-
-t.test('the checks have the format of version 1', async (t) => {
-  const [older, newer] = [engineOf(withFax), engineOf(verified)]
-  const first = older.schema.update(undefined, older.empty, true)!
-  const accepted = newer.schema.update(first, newer.empty, true, { hasAccepted: true })
-  const mixed = older.schema.update(accepted, older.empty, true)
-  const recorded = [newer.schema.withCheck(first, 7), accepted, mixed].map(withoutProofs)
-  const lines = [...recorded, announcementOf(newer, undefined, true)]
-  t.same(
-    lines,
-    readFileSync(new URL('../fixtures/packed-checks-1/samples.txt', import.meta.url), 'utf8')
-      .trim()
-      .split('\n'),
-  )
 })
 
 t.test('an earlier writer does not return past a change that events have used', async (t) => {
@@ -220,23 +142,6 @@ t.test('a transform that supplies a default does not return to values without it
     const place = inMemory()
     await deploy(first, place, one({}))
     await deploy(version({}), place, one({}))
-    await t.rejects(deploy(first, place), refusal(/a is missing/), kind)
+    await t.rejects(deploy(first, place), refusal(/declare its output/), kind)
   }
-})
-
-t.test('a node restores its own backup before a leader has noted the check', async (t) => {
-  const cluster = await threeNodes(t)
-  const file = join(t.testdirName, 'backup')
-  await cluster.openAll(withFax)
-  await cluster.node(3).execute.put({ v: one({}) })
-  const upgraded = await cluster.upgrade(1, verified)
-  await backupStore(upgraded, file)
-  await t.resolves(verifyBackup(file, { definition: verified }))
-  await cluster.node(3).execute.put({ v: fax })
-  await backupStore(upgraded, file)
-  await t.rejects(
-    verifyBackup(file, { definition: verified }),
-    refusal(/fax/),
-    'unless an event is unchecked',
-  )
 })

@@ -1,19 +1,11 @@
 // Virtual time.
 import { fileURLToPath } from 'node:url'
-import { silentLogger, sleep, systemClock } from '@quorate/base'
+import { silentLogger } from '@quorate/base'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { readBackup } from '../../src/api/backup/read-backup.ts'
-import {
-  command,
-  event,
-  openStore,
-  outline,
-  renamedFrom,
-  restoreStore,
-  sharedOrdering,
-} from '../../src/index.ts'
+import { command, event, openStore, outline, restoreStore, sharedOrdering } from '../../src/index.ts'
 import { recordedSchemaId } from '../../src/protocol/announcements.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 import { blocks, collecting, deploy, holding, open, withOptions } from '../support/packed.ts'
@@ -21,7 +13,6 @@ import { SharedTable } from '../support/shared-table.ts'
 import { backends, inMemory } from '../support/versions.ts'
 
 const block = { kind: 0, text: 'a', colour: 'colour-0', children: [] }
-const flag = z.boolean().optional()
 const refused = { code: 'STORE_DEFINITION_CHANGED' }
 
 t.test('the type of a recursive union grows with the number of its options', async (t) => {
@@ -29,8 +20,8 @@ t.test('the type of a recursive union grows with the number of its options', asy
   t.ok(size(60) < 2.1 * size(30))
 })
 
-t.test('the types and the writers that release 0.10 has recorded are recognized', async (t) => {
-  // It wrote with blocks(3), and then with a nullable text. The backup has no events that could decide instead.
+t.test('the types that release 0.10 has recorded are recognized', async (t) => {
+  // It wrote with blocks(3), and then with a nullable text.
   const backup = fileURLToPath(new URL('../fixtures/packed-types-1/blocks.backup', import.meta.url))
   const place = withOptions(inMemory(), { logger: silentLogger })
   const nullable = holding('event', blocks(3, z.string().nullable()))
@@ -77,27 +68,7 @@ t.test('a first write whose result takes most of a frame records the types', asy
   await t.rejects(async () => (await openStore(returning(z.int()), options)).close(), refused)
 })
 
-for (const [name, backend] of Object.entries(backends)) {
-  for (const kind of ['event', 'table'] as const) {
-    t.test(`an unrecorded ${kind} is checked once without a write, ${name}`, async (t) => {
-      const { logger, warnings } = collecting()
-      const place = withOptions(backend(t), { logger })
-      const unrecording = holding(kind, z.set(z.object({ a: flag })))
-      engineOf(unrecording).schema.packed.update = ({ packed }) => packed
-      const warningsOfStart = async (): Promise<number> => {
-        await using _ = await open(holding(kind, z.set(z.object({ b: renamedFrom('a', flag) }))), place)
-        await sleep(systemClock, 5000)
-        return warnings.splice(0).length
-      }
-      await deploy(unrecording, place, new Set([{ a: true }]))
-      t.same([await warningsOfStart(), await warningsOfStart()], [1, 0])
-      await deploy(unrecording, place, new Set([{ a: true }]))
-      t.equal(await warningsOfStart(), 1, 'and again after the earlier release has written')
-    })
-  }
-}
-
-t.test("a caller's transaction records accepted types, and leaves out one that fits no entry", async (t) => {
+t.test("a caller's transaction records its types, and leaves out one that fits no entry", async (t) => {
   const table = new SharedTable(() => 0.5)
   const { logger, warnings } = collecting()
   const place = async () => {
@@ -124,7 +95,7 @@ t.test('a leader shrinks the record of release 0.10 once', async (t) => {
   const definition = holding('event', blocks(3, z.string().nullable()))
   const same = engineOf(definition)
   const { memberSchemas } = (await readBackup(same, backup, undefined)).replicated
-  const recorded = same.schema.withProofs(memberSchemas.get(recordedSchemaId)!, new Map())
+  const recorded = same.schema.withPassedTypes(memberSchemas.get(recordedSchemaId)!)
   const shrunk = same.schema.update(recorded, same.empty, true)!
   t.ok(shrunk.length < recorded.length)
   t.equal(same.schema.update(shrunk, same.empty, true), undefined)

@@ -2,8 +2,6 @@
 import t from 'tap'
 import { z } from 'zod'
 import { renamedFrom } from '../../src/index.ts'
-import { engineOf } from '../../src/state-machine/engine.ts'
-import { decodeRecordedSchema } from '../../src/state-machine/migrations/recorded-schema.ts'
 import { holding, type Kind, open } from '../support/packed.ts'
 import { inMemory } from '../support/versions.ts'
 
@@ -97,6 +95,11 @@ const opened: Readonly<Record<string, Sequence>> = {
     object({}).catchall(s),
     object({ note }).catchall(s),
   ],
+  'a default in an option that another one covers': [
+    { n: 1 },
+    object({ n }).or(object({ n: count, note })),
+    object({ n, s: s.default('a') }).or(object({ n: count, note })),
+  ],
   'more keys of a partial record': [
     { a: 1 },
     z.partialRecord(a, n),
@@ -134,11 +137,6 @@ const refused: Readonly<Record<string, Sequence>> = {
     looseObject({}),
     looseObject({ count }),
   ],
-  'a default in an option that another one covers': [
-    { n: 1 },
-    object({ n }).or(object({ n: count, note })),
-    object({ n, s: s.default('a') }).or(object({ n: count, note })),
-  ],
 }
 
 for (const kind of ['event', 'table'] as const)
@@ -153,19 +151,4 @@ t.test('a dropped field of an event cannot return with another type or name', as
   t.equal(await run('event', [...dropped, object({ count, note })]), 'opened')
   t.equal(await run('event', [...dropped, object({ count, note: count })]), 'refused')
   t.equal(await run('event', [...dropped, object({ count, remark: renamedFrom('note', note) })]), 'refused')
-})
-
-/** Whether the types alone accept each schema in turn, as on a node without the events. */
-function fitByTypes(...schemas: z.ZodType[]): boolean {
-  let recorded: string | undefined
-  return schemas.every((each) => {
-    const { schema, empty } = engineOf(holding('event', z.set(each), { writes: 'output' }))
-    recorded = schema.update(recorded, empty, true) ?? recorded
-    return schema.packed.eventProblems(decodeRecordedSchema(recorded!)).length === 0
-  })
-}
-
-t.test('these changes of an event need no stored events', async (t) => {
-  for (const [name, [, ...schemas]] of Object.entries(opened)) t.ok(fitByTypes(...schemas), name)
-  for (const [name, [, ...schemas]] of Object.entries(refused)) t.notOk(fitByTypes(...schemas), name)
 })

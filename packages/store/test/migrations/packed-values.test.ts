@@ -1,7 +1,6 @@
 // Virtual time.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { silentLogger, sleep, systemClock } from '@quorate/base'
 import t from 'tap'
 import { z } from 'zod'
 import {
@@ -17,9 +16,11 @@ import {
   upcast,
   value,
 } from '../../src/index.ts'
+import { typesOf } from '../../src/features/projections/checkpoints.ts'
+import { announcementOf } from '../../src/protocol/announcements.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
-import { holding, open, valuesIn, withoutProofs } from '../support/packed.ts'
+import { holding, ofLastRelease, open, valuesIn, withoutTypes } from '../support/packed.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 import { backends, inMemory, type Reopen } from '../support/versions.ts'
 import { captureWarnings } from '../support/warnings.ts'
@@ -48,8 +49,8 @@ async function read(definition: Any, place: Reopen, options?: object): Promise<u
 
 /** The definition, which then records no packed types, like release 0.9. */
 function unrecording(definition: Any): Any {
-  engineOf(definition).schema.packed.update = ({ packed }) => packed
-  return definition
+  engineOf(definition).schema.types.packed.update = ({ packed }) => packed
+  return ofLastRelease(definition)
 }
 
 for (const [name, backend] of Object.entries(backends)) {
@@ -58,7 +59,7 @@ for (const [name, backend] of Object.entries(backends)) {
     await write(holding('table', banned), place, one({ banned: true }))
     await t.rejects(
       read(holding('table', blocked), place),
-      refusal(/r\.v\.\*\.blocked is stored under its former name banned \(in row 0\); append migration/),
+      refusal(/r\.v\.\*\.blocked is stored under its former name banned \(in row 0\);.*append migration/),
     )
     await t.rejects(
       read(holding('table', mapOf({ blocked: flag })), place),
@@ -66,7 +67,7 @@ for (const [name, backend] of Object.entries(backends)) {
     )
     const from = (v: z.ZodType) =>
       holding('table', blocked, { migrations: [migration({ id: z.int(), v }, rename)] })
-    await t.rejects(read(from(blocked), place), refusal(/migrations\[0\] must list the fields/))
+    await t.rejects(read(from(blocked), place), refusal(/former name banned/))
     t.same(await read(from(banned), place), [one({ blocked: true })])
     t.same(await read(from(banned), place), [one({ blocked: true })], 'also after the rewrite')
   })
@@ -88,13 +89,10 @@ t.test(
       [one({ cents: 5, quantity: 1 })],
     )
     t.same(warnings, [])
-    await t.rejects(
-      read(holding('event', counted), place),
-      refusal(/r\.v\.\*\.quantity is new and has a default.*upcast/),
-    )
+    await t.rejects(read(holding('event', counted), place), refusal(/r\.v\.\*\.quantity is missing.*upcast/))
     await t.rejects(
       read(holding('event', mapOf({ cents: z.string() })), place),
-      refusal(/r\.v\.\*\.cents changed from number to string/),
+      refusal(/r\.v\.\*\.cents is stored as number/),
     )
   },
 )
@@ -109,16 +107,15 @@ t.test(
   },
 )
 
-t.test('an event can be rolled back after a widening, and its wider type stays recorded', async (t) => {
+t.test('an event can be rolled back after a widening, until the wider type is used', async (t) => {
   captureWarnings(t)
   const place = inMemory()
   await write(holding('event', priced), place, one({ cents: 1 }))
-  await write(holding('event', mapOf({ cents: z.int().optional() })), place, one({}))
+  const wider = holding('event', mapOf({ cents: z.int().optional() }))
+  await write(wider, place, one({ cents: 2 }))
   await write(holding('event', priced), place, one({ cents: 3 }))
-  await t.rejects(
-    read(holding('event', mapOf({ cents: z.int().default(0) })), place),
-    refusal(/cents was optional/),
-  )
+  await write(wider, place, one({}))
+  await t.rejects(read(holding('event', priced), place), refusal(/cents is missing \(at offset 4/))
 })
 
 t.test('values and folds are protected too', async (t) => {
@@ -137,7 +134,7 @@ t.test('values and folds are protected too', async (t) => {
 
 t.test('a backup is refused like its store', async (t) => {
   const file = join(t.testdir(), 'backup')
-  await using store = await open(holding('event', priced), inMemory())
+  await using store = await open(holding('event', priced), inMemory(), { history: 'permanent' })
   await store.execute.put({ v: one({ cents: 1 }) })
   await backupStore(store, file)
   await t.rejects(restoreStore(holding('event', counted), file, await inMemory()()), refusal(/quantity/))
@@ -154,63 +151,20 @@ t.test('so is a saved image', async (t) => {
   await t.rejects(stateMachineOf(holding('table', blocked)).load(file), refusal(/former name/))
 })
 
-t.test('without recorded types, a row that contradicts the definition only warns', async (t) => {
-  const place = inMemory()
-  await write(unrecording(holding('table', banned)), place, one({ banned: true }))
-  const logged: string[] = []
-  const logger = { ...silentLogger, warn: ({ code }: Any, text: string) => logged.push(`${code} ${text}`) }
-  await read(holding('table', banned), place, { logger })
-  t.same(logged, [])
-  await read(holding('table', blocked), place, { logger })
-  t.match(logged, [/STORE_RULE_VIOLATED r\.v\.\*\.blocked .*in row 0.*both forms/])
-  await write(holding('table', blocked), place, one({ blocked: false }))
-  await t.resolves(
-    read(holding('table', mapOf({ blocked: renamedFrom('banned', flag), more: flag })), place),
-    'a widening opens',
-  )
-  const migrations = [migration({ id: z.int(), v: mapOf({ banned: flag, blocked: flag }) }, rename)]
-  t.same(await read(holding('table', blocked, { migrations }), place), [
-    one({ blocked: true }),
-    one({ blocked: false }),
-  ])
-})
-
-for (const options of [{}, { history: 'permanent' }]) {
-  /** What a store logs while it writes `v`, reads its events and idles. */
-  const logOf = async (definition: Any, place: Reopen, v: unknown): Promise<string[]> => {
-    const logged: string[] = []
-    const logger = { ...silentLogger, warn: ({ code }: Any, text: string) => logged.push(`${code} ${text}`) }
-    await using store = await open(definition, place, { ...options, logger })
-    await store.execute.put({ v })
-    await valuesIn(store)
-    await sleep(systemClock, 1000)
-    return logged
-  }
-
-  t.test(`so does an event, once, with ${JSON.stringify(options)}`, async (t) => {
-    const warnings = captureWarnings(t)
-    const place = backends['on a disk']!(t)
-    await logOf(unrecording(holding('event', priced)), place, one({ cents: 1 }))
-    t.match(await logOf(holding('event', counted), place, one({ cents: 2 })), [
-      /STORE_RULE_VIOLATED r\.v\.\*\.quantity is missing \(at offset 1\)/,
+t.test(
+  'without recorded types, a declared rename is refused, and a migration of both forms makes it',
+  async (t) => {
+    const place = inMemory()
+    await write(unrecording(holding('table', banned)), place, one({ banned: true }))
+    await write(unrecording(holding('table', blocked)), place, one({ blocked: false }))
+    await t.rejects(read(holding('table', blocked), place), refusal(/former name banned \(in row 0/))
+    const migrations = [migration({ id: z.int(), v: mapOf({ banned: flag, blocked: flag }) }, rename)]
+    t.same(await read(holding('table', blocked, { migrations }), place), [
+      one({ blocked: true }),
+      one({ blocked: false }),
     ])
-    t.same(await logOf(holding('event', counted), place, one({ cents: 3 })), [])
-    t.same(warnings, [], 'a read checks nothing')
-    await t.rejects(read(holding('event', banned), place), refusal(/cents was replaced/))
-  })
-
-  t.test(
-    `a loose key with a new type warns, unlike a removed enum value, with ${JSON.stringify(options)}`,
-    async (t) => {
-      const place = backends['on a disk']!(t)
-      const loose = (shape: z.ZodRawShape) => holding('event', z.looseObject(shape))
-      const is = z.enum(['a'])
-      await logOf(unrecording(loose({ is: z.enum(['a', 'b']) })), place, { is: 'b', flag: 1 })
-      t.same(await logOf(loose({ is }), place, { is: 'a' }), [])
-      t.match(await logOf(loose({ is, flag }), place, { is: 'a' }), [/r\.v\.flag is stored as number/])
-    },
-  )
-}
+  },
+)
 
 t.test(
   'a quorum takes a widening node by node, and refuses the first node with an unsafe change',
@@ -263,16 +217,40 @@ t.test('the recorded types have the format of version 1', async (t) => {
   )
   const { schema, empty } = engineOf(holding('event', z.array(tree)))
   const sample = readFileSync(new URL('../fixtures/packed-types-1/recorded.txt', import.meta.url), 'utf8')
-  t.equal(withoutProofs(schema.update(undefined, empty, true)), sample.trim())
-  const counts = z.record(z.email(), z.int())
-  let recorded: string | undefined
-  for (const shape of [
-    { counts, flag, text: flag.transform(String) },
-    { counts, text: flag.transform(String) },
-  ]) {
-    const engine = engineOf(holding('event', mapOf(shape), { writes: 'output' }))
-    recorded = engine.schema.update(recorded, engine.empty, true)
+  t.equal(withoutTypes(schema.update(undefined, empty, true)), sample.trim())
+})
+
+t.test('what release 0.13 has noted about its checks is read, and dropped', async (t) => {
+  const { schema, empty } = engineOf(holding('event', z.set(z.int())))
+  const fixtures = ['packed-types-1/narrowed.txt', 'packed-checks-1/samples.txt', 'field-types-1/samples.txt']
+  for (const fixture of fixtures)
+    for (const line of readFileSync(new URL(`../fixtures/${fixture}`, import.meta.url), 'utf8')
+      .trim()
+      .split('\n')) {
+      t.notOk(schema.dueTypes(line).isEmpty)
+      t.notMatch(schema.update(line, empty, true), /packed-checks-1|field-types-1/)
+    }
+})
+
+t.test('the output types have the format of version 1', async (t) => {
+  const fields = {
+    id: z
+      .string()
+      .transform(String)
+      .pipe(z.templateLiteral(['id-', z.int()])),
+    plan: z.enum(['paid', 'trial']),
+    name: z.string().trim().toLowerCase().default('NONE'),
+    sizes: z.array(z.string().transform((text) => text.length)),
+    counts: z.record(z.string().normalize(), z.int()),
+    extra: z.looseRecord(z.email(), z.int()),
+    plain: z.string(),
   }
-  const narrowed = new URL('../fixtures/packed-types-1/narrowed.txt', import.meta.url)
-  t.equal(withoutProofs(recorded), readFileSync(narrowed, 'utf8').trim())
+  const engine = engineOf({ r: table(1, fields, { key: 'id', writes: 'output' }) })
+  const lines = [
+    engine.schema.update(undefined, engine.empty, true, { hasPassedTypes: true }),
+    announcementOf(engine),
+    typesOf(engine),
+  ]
+  const file = new URL('../fixtures/output-types-1/samples.txt', import.meta.url)
+  t.same(lines, readFileSync(file, 'utf8').trim().split('\n'))
 })

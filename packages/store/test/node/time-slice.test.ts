@@ -6,10 +6,8 @@ import { migration } from '../../src/index.ts'
 import { MemoryGuard } from '../../src/node/leader/memory-guard.ts'
 import { RuleCheck } from '../../src/node/leader/rule-check.ts'
 import { SchemaGuard } from '../../src/node/schema/schema-guard.ts'
-import { storedMisfits } from '../../src/node/schema/stored-misfits.ts'
-import { TypeWatch } from '../../src/node/schema/type-watch.ts'
+import { firstMisfit } from '../../src/node/schema/stored-misfits.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
-import { engineOf } from '../../src/state-machine/engine.ts'
 import { deploy, holding, open } from '../support/packed.ts'
 import { inMemory } from '../support/versions.ts'
 
@@ -42,26 +40,9 @@ function slowRows() {
 const inSlices = { rows: rowCount, mostInTurn: 4 }
 const idle = () => sleep(systemClock, 1_000)
 
-t.test('the check of changed types yields after 20 ms', async (t) => {
-  const { seen, rows, ...ports } = slowRows()
-  const engineWith = (...regions: string[]): Any =>
-    engineOf(holding('table', z.record(z.enum(regions), z.int())))
-  const before = engineWith('eu')
-  const recorded = before.schema.update(undefined, before.empty, true)
-  const state = { offset: 1, images: [rows({ id: 0, v: { eu: 1, us: 2 } })] }
-  const watch = new TypeWatch({
-    ...ports,
-    engine: engineWith('eu', 'us'),
-    replica: { folded: { state } },
-  } as Any)
-  watch.update({ number: 1, signal, executor: { recorded, otherWriters: 0, note() {} } } as Any)
-  await idle()
-  t.strictSame(seen, inSlices)
-})
-
 t.test("the leader's check of new rules yields after 20 ms", async (t) => {
   const { seen, rows, ...ports } = slowRows()
-  const engine = { schema: { ruleViolations: () => rows(), contradictions: () => [] } }
+  const engine = { schema: { ruleViolations: () => rows() } }
   const check = new RuleCheck({ ...ports, engine, latest: () => ({}) } as Any)
   check.start()
   await idle()
@@ -84,13 +65,22 @@ t.test("a node's check at its start yields after 20 ms, unless it must finish at
   t.equal(whole.seen.rows, rowCount)
 })
 
-t.test('the check of stored events yields after 20 ms', async (t) => {
-  const { seen, rows, clock } = slowRows()
-  const history = { isOn: true, export: async () => ({ events: () => [[{ offset: 1 }]] }) }
-  const source: Any = { clock, history, replica: { history: { start: 0 } } }
-  const check: Any = { typeIds: new Set(['1']), check: () => rows() }
-  await Array.fromAsync(storedMisfits(source, check, { after: 0, until: 1 }, signal))
-  t.strictSame(seen, inSlices)
+t.test('the check of stored rows and events yields after 20 ms, and reports its progress', async (t) => {
+  for (const isInRows of [true, false]) {
+    const { seen, rows, clock } = slowRows()
+    const reports: string[] = []
+    const logger = { info: (_: unknown, text: string) => reports.push(text) }
+    const history = { isOn: true, export: async () => ({ events: () => [[{ offset: 1 }]] }) }
+    const replica = { history: { start: 0 }, folded: { state: { offset: 9 } } }
+    const check: Any = {
+      records: [{ shape: { kind: 'event' }, slot: { ids: [1] } }],
+      inState: () => (isInRows ? rows() : []),
+      inRecords: () => (isInRows ? [] : rows()),
+    }
+    await firstMisfit({ clock, logger, history, replica } as Any, check, signal)
+    t.strictSame(seen, inSlices)
+    t.match(reports, [isInRows ? /4 so far, in the rows/ : /4 so far, at offset 0 of 9/])
+  }
 })
 
 t.test("the leader's estimate of its memory yields after 20 ms", async (t) => {

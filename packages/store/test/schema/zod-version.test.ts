@@ -2,7 +2,7 @@
 import t from 'tap'
 import { z } from 'zod'
 import { outline, table } from '../../src/index.ts'
-import { typeTableOf } from '../../src/schema/packed/value-type.ts'
+import { typeTableOf } from '../../src/schema/types/value-type.ts'
 import { Leader } from '../support/leader.ts'
 import { deploy, holding } from '../support/packed.ts'
 import { inMemory } from '../support/versions.ts'

@@ -2,10 +2,12 @@ import { type Logger, silentLogger } from '@quorate/base'
 import { z } from 'zod'
 import { command, event, openStore, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
+import { engineOf } from '../../src/state-machine/engine.ts'
 import {
   decodeRecordedSchema,
   encodeRecordedSchema,
 } from '../../src/state-machine/migrations/recorded-schema.ts'
+import { TypeCheck } from '../../src/state-machine/migrations/type-check.ts'
 import type { Reopen } from './versions.ts'
 
 /** The kinds of part that {@link holding} makes. */
@@ -46,9 +48,23 @@ export function collecting(): { readonly logger: Logger; readonly warnings: stri
   }
 }
 
-/** A recorded schema as release 0.12 writes it. */
-export function withoutProofs(recorded: string | undefined): string | undefined {
-  return recorded && encodeRecordedSchema({ ...decodeRecordedSchema(recorded), proofs: undefined })
+/** A recorded schema as release 0.13 writes it. */
+export function withoutTypes(recorded: string | undefined): string | undefined {
+  return recorded && encodeRecordedSchema({ ...decodeRecordedSchema(recorded), types: undefined })
+}
+
+/** Lets a definition write as release 0.13 did: it checks no type, and records and announces none. */
+export function ofLastRelease(definition: Any): Any {
+  const { schema, tables } = engineOf(definition)
+  const update = schema.update.bind(schema)
+  schema.update = (recorded, ...rest) => {
+    const next = withoutTypes(update(recorded, ...rest))
+    return next === recorded ? undefined : next
+  }
+  schema.types.announced = () => ({})
+  schema.dueTypes = () => new TypeCheck(new Map())
+  for (const { types } of tables) Object.assign(types, { check: undefined })
+  return definition
 }
 
 /** A union of `count` kinds of block, each of which has blocks as its children. */

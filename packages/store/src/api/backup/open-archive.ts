@@ -243,6 +243,7 @@ async function replay<D extends Definition>(
     // A misfit would otherwise be reported as a divergence, or fail to be written.
     engine.schema.assertCompatible(recorded)
     await assertFits(engine, engine.schema.storedOutline(recorded, reached.state), reached)
+    await node.types.decide(false)
     if (engine.migrations.isProvisional(reached.state)) {
       const message = `at offset ${offset}, the store had not completed a migration of this definition; restore with the definition before it, or to a point after it`
       throw new StoreError('STORE_STATE_DIVERGED', message, { offset })

@@ -2,12 +2,15 @@ import { afterOthers } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import { readStart, type Replicated, ReplicatedReader } from '../../node/replica/snapshot.ts'
 import { recordedSchemaId } from '../../protocol/announcements.ts'
+import { decodeEntries } from '../../protocol/history/history-entry.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { differences, reconcile } from '../../schema/evolution/outline-changes.ts'
 import { passiveEngineOf } from '../../state-machine/engine.ts'
 import type { Machine } from '../../state-machine/machine.ts'
+import { definitionChanged } from '../../state-machine/migrations/recorded-schema.ts'
+import { explainMisfit } from '../../state-machine/migrations/type-check.ts'
 import { temporaryTables } from '../open/temporary-tables.ts'
 import { type BackupInfo, type BackupPart, decodeBackup, invalid } from './backup-format.ts'
 import { type BackupSource, readSource, resolved } from './backup-io.ts'
@@ -113,17 +116,21 @@ export async function readBackup(
   const disk = tables.create?.()
   const reader = new ReplicatedReader(engine, { empty: disk?.empty })
   let stored: Outline = {}
+  let image: Replicated | undefined
   try {
     const info = await verified(readSource(from, signal), (part) => {
       if (part.kind === 'header') {
         stored = part.header.outline
-        if (reconcile(stored, engine.outline, () => false).problems.length > 0) assertReadable(stored, engine)
+        if (reconcile(engine.schema.aligned(stored), engine.outline, () => false).problems.length > 0)
+          assertReadable(stored, engine)
       }
+      // The history follows the snapshot.
+      if (part.kind === 'history') assertEventsFit(engine, (image ??= reader.finish()), part.piece)
       if (part.kind !== 'snapshot') return undefined
       reader.add(part.piece)
       return disk?.spill(reader.images)
     })
-    const replicated = reader.finish()
+    const replicated = image ?? reader.finish()
     await assertFits(engine, stored, replicated)
     return { info, replicated }
   } catch (error) {
@@ -135,25 +142,33 @@ export async function readBackup(
 export async function assertFits(
   engine: Machine,
   stored: Outline,
-  { memberSchemas, state, history }: Replicated,
+  { memberSchemas, state }: Replicated,
 ): Promise<void> {
   const recorded = memberSchemas.get(recordedSchemaId)
   // A rollback may lack what the newer definition added, as it may when it opens the store.
   if (!engine.schema.hasWritten(recorded)) {
-    // Any definition may be narrower where the rows decide. Nothing checks the events of a history, and a missing part
-    // suggests the backup of another store.
+    // Any definition may be narrower where the stored values decide. A missing part suggests the backup of another store.
     const unchecked = Object.entries(stored).filter(
-      ([id, { kind }]) =>
-        recorded === undefined ||
-        engine.outline[id] === undefined ||
-        (kind === 'event' && history !== undefined),
+      ([id]) => recorded === undefined || engine.outline[id] === undefined,
     )
     assertReadable({ ...engine.outline, ...Object.fromEntries(unchecked) }, engine)
     engine.schema.assertCompatible(recorded)
   }
-  engine.schema.assertEventTypes(recorded, state)
   let rows = 0
   for (const _ of engine.schema.verify(recorded, state, false)) if (++rows % 1_000 === 0) await afterOthers()
+  for (const misfit of engine.schema.dueTypes(recorded).inState(state)) {
+    if (misfit !== undefined) throw definitionChanged([explainMisfit(misfit)])
+    if (++rows % 1_000 === 0) await afterOthers()
+  }
+}
+
+/** @throws STORE_DEFINITION_CHANGED */
+function assertEventsFit({ schema }: Machine, { memberSchemas }: Replicated, piece: Uint8Array): void {
+  const check = schema.dueTypes(memberSchemas.get(recordedSchemaId))
+  if (check.records.length === 0) return
+  for (const entry of decodeEntries(piece))
+    for (const misfit of 'record' in entry ? check.inRecords(entry.record, entry.offset - 1) : [])
+      if (misfit !== undefined) throw definitionChanged([explainMisfit(misfit)])
 }
 
 function ofBackup(error: unknown): unknown {
@@ -162,7 +177,7 @@ function ofBackup(error: unknown): unknown {
 }
 
 function assertReadable(outline: Outline, engine: Machine): void {
-  const problems = differences(outline, engine.outline)
+  const problems = differences(engine.schema.aligned(outline), engine.outline)
   if (problems.length === 0) return
   const message = `the definition cannot read the data in the backup: ${problems.join('; ')}`
   throw new StoreError('STORE_DEFINITION_CHANGED', message, { problems })

@@ -35,7 +35,7 @@ export async function moveStore<D extends Definition>(from: Store<D>, to: StoreO
     await source.moveTo(copy, last, () => target.eventHistory.untilIndexed(), history?.phase === 'copying')
     if (target.stateHash !== source.stateHash || target.offset !== source.offset)
       throw copy.error('it differs from the source, which has ended. Move the store again, to another place')
-    target.eventTypes.inherit(source.eventTypes)
+    target.types.inherit(source.types)
   })
   handedOver.add(moved)
   return moved

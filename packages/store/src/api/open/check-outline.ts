@@ -3,6 +3,7 @@ import { isInstance } from '@quorate/base/internal'
 import { z } from 'zod'
 import { StoreError } from '../../errors.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
+import { align, mayDeclare, withEnumsOf } from '../../schema/evolution/declared-shapes.ts'
 import { reconcile } from '../../schema/evolution/outline-changes.ts'
 import { definitionChanged } from '../../state-machine/migrations/recorded-schema.ts'
 import { readJson, writeJson } from './durable-file.ts'
@@ -26,10 +27,18 @@ const outlineSchema = z.record(
  */
 export async function checkOutline(file: string, outline: Outline): Promise<void> {
   const known = await readOutline(file)
-  const { problems, merged } = reconcile(known, outline, () => true)
+  // The log's recorded schema decides about pipes and enums.
+  const aligned = align(
+    withEnumsOf(known, outline),
+    outline,
+    (was, now) => mayDeclare(was, now) || mayDeclare(now, was),
+  )
+  const { problems, merged } = reconcile(aligned, outline, () => true)
   if (problems.length > 0) throw definitionChanged(problems)
+  // A pipe that the stored values refuse must be correctable, so the file keeps the layout from before it.
+  const widest = align(merged, known, (now, was) => mayDeclare(was, now))
   const kept = Object.fromEntries(
-    Object.entries(merged).map(([id, part]) => {
+    Object.entries(widest).map(([id, part]) => {
       const { migrated: _, ...first } = { migrated: undefined, ...part }
       return [id, first]
     }),

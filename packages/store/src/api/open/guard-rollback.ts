@@ -2,7 +2,6 @@ import type { IndexedPoint } from '../../event-index/last-point.ts'
 import { StoreCopy } from '../../node/replica/store-copy.ts'
 import { SchemaGuard } from '../../node/schema/schema-guard.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
-import { recordedSchemaId } from '../../protocol/announcements.ts'
 import { finalBatch, readBatch } from '../../protocol/batch-codec.ts'
 import type { Follower, Ordering } from '../../protocol/ordering.ts'
 import { writeAdvanced } from './write-advanced.ts'
@@ -39,8 +38,6 @@ export function guardRollback(
     if (before.history?.phase !== 'complete' || before.last.id === finalBatch) return
     // This definition writes the image again.
     new SchemaGuard(node.parts, () => before).verify()
-    if (!node.eventTypes.hasAccepted)
-      node.engine.schema.assertEventTypes(before.memberSchemas.get(recordedSchemaId), before.state)
     const target = {
       failed: ordering.failed,
       append: (bytes: Uint8Array) => ordering.append(bytes),

@@ -29,7 +29,7 @@ export async function openGated<D extends Definition>(
     node.parts.archiver?.copied()
     isCopying = false
     copy.finish()
-    await node.eventTypes.decide(false)
+    await node.types.decide(false)
     return node
   } catch (error) {
     await node.close()

@@ -2,10 +2,8 @@ import { correctedTime } from '../../node/leader/log-time.ts'
 import type { Replicated } from '../../node/replica/snapshot.ts'
 import type { StoreCopy } from '../../node/replica/store-copy.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
-import { recordedSchemaId } from '../../protocol/announcements.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { State } from '../../state-machine/image/state.ts'
-import { afterJump } from '../../state-machine/migrations/recorded-schema.ts'
 
 /** The write rate that a store is assumed to stay below on average: a million records a second. */
 const recordsPerMs = 1_000
@@ -36,12 +34,8 @@ export async function writeAdvanced<D extends Definition>(
   const { history: before } = source
   const gap = [source.state.offset, offset] as const
   const history = before?.phase === 'complete' ? { ...before, gaps: [...before.gaps, gap] } : undefined
-  const memberSchemas = new Map(source.memberSchemas)
-  const recorded = memberSchemas.get(recordedSchemaId)
-  if (recorded !== undefined) memberSchemas.set(recordedSchemaId, afterJump(recorded, ...gap))
   const advanced = {
     ...source,
-    memberSchemas,
     state,
     history,
     sessions: source.sessions.withRestoreAt(offset, source.state.offset),

@@ -2,6 +2,7 @@ import { type Clock, sleep } from '@quorate/base'
 import type { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
+import { timeSlice } from '../../node/time-slice.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 
@@ -22,7 +23,7 @@ export interface CheckpointName {
   readonly fingerprint: string
   /** Changes with the fields and the tags of its events. */
   readonly events: string
-  /** The types inside the packed values of its tables, as JSON. */
+  /** See {@link typesOf}. */
   readonly packed?: string | undefined
 }
 
@@ -68,6 +69,7 @@ export interface CheckpointsOptions {
 /** A checkpoint is saved after this many events, or one for every 64 bytes of the last if that is more. */
 const minEventsBetween = 1_000
 const bytesPerEvent = 64
+const rowsPerStep = 2000
 
 /** Keeps a projection on the heap, and its checkpoints in the node's index. They are discarded with it, and move with a rewrite. */
 export class Checkpoints implements ProjectionStorage {
@@ -84,10 +86,11 @@ export class Checkpoints implements ProjectionStorage {
     const header = index?.checkpoints.header(name)
     if (header?.fingerprint !== code.fingerprint || (header.events ?? code.events) !== code.events)
       return undefined
-    if (!engine.schema.packed.covers(header.packed)) return undefined
+    if (!engine.schema.types.packed.covers(header.packed)) return undefined
     const loader = engine.loader()
     for await (const piece of this.#paced(index!.checkpoints.read(name))) loader.add(piece)
-    return { state: loader.finish(), offset: header.offset }
+    const state = loader.finish()
+    return (await hasTypes(this.#options, header, state)) ? { state, offset: header.offset } : undefined
   }
 
   reset(): State {
@@ -122,6 +125,31 @@ export class Checkpoints implements ProjectionStorage {
       await sleep(this.#options.clock, 0)
     }
   }
+}
+
+/** The types of a projection's tables, as JSON: those of the packed values by place, and the checksum of all output types. */
+export function typesOf({ schema: { types } }: Machine): string | undefined {
+  return types.all.isEmpty
+    ? undefined
+    : JSON.stringify({ ...types.packed.byPlace, 'types-1': types.checksum })
+}
+
+/** Whether the rows of a checkpoint have the present types. It reads them only if they were written with others. */
+export async function hasTypes(
+  { engine, clock }: { readonly engine: Machine; readonly clock: Clock },
+  header: Pick<CheckpointName, 'packed'>,
+  state: State,
+): Promise<boolean> {
+  const { types } = engine.schema
+  if (header.packed === typesOf(engine)) return true
+  let hasRoom = timeSlice(clock, rowsPerStep)
+  for (const misfit of types.all.inState(state)) {
+    if (misfit !== undefined) return false
+    if (hasRoom()) continue
+    await sleep(clock, 0)
+    hasRoom = timeSlice(clock, rowsPerStep)
+  }
+  return true
 }
 
 /** Keeps a projection on a node that has no index, and so no checkpoints. */

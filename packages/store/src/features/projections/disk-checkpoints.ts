@@ -8,12 +8,13 @@ import type { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
 import type { State } from '../../state-machine/image/state.ts'
-import type {
-  Checkpoint,
-  CheckpointName,
-  CheckpointsOptions,
-  ProjectionStorage,
-  Taken,
+import {
+  type Checkpoint,
+  type CheckpointName,
+  type CheckpointsOptions,
+  hasTypes,
+  type ProjectionStorage,
+  type Taken,
 } from './checkpoints.ts'
 
 /** Dependencies of {@link DiskCheckpoints}. */
@@ -90,14 +91,15 @@ export class DiskCheckpoints implements ProjectionStorage {
     const code = this.#code
     if (disk === undefined || header === undefined) return undefined
     if (known?.fingerprint !== code.fingerprint || known.events !== code.events) return undefined
-    if (!engine.schema.packed.covers(known.packed)) return undefined
+    if (!engine.schema.types.packed.covers(known.packed)) return undefined
     const ids = await text(index!.checkpoints.read(name))
     if (!(JSON.parse(ids) as readonly unknown[]).includes(header.id)) return undefined
     const loader = engine.loader()
     for (const piece of disk.stack.pieces()) loader.add(piece)
     this.#savedId = header.id
     this.#residue = header.residue
-    return { state: disk.attach(loader.finish(), header.tables), offset: header.offset }
+    const state = disk.attach(loader.finish(), header.tables)
+    return (await hasTypes(this.#options, known, state)) ? { state, offset: header.offset } : undefined
   }
 
   reset(): State {

@@ -17,6 +17,7 @@ import {
   Checkpoints,
   type ProjectionStorage,
   type Taken,
+  typesOf,
   withoutCheckpoints,
 } from './checkpoints.ts'
 import { DiskCheckpoints, ownerOf } from './disk-checkpoints.ts'
@@ -103,7 +104,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     this.#machine = new ProjectionMachine(projection)
     const { engine } = this.#machine
     const code = { projection, outline: engine.outline, query, after, catalog, taggers: options.taggers }
-    this.#nameCode = () => ({ ...checkpointNameOf(code), packed: engine.schema.packed.text })
+    this.#nameCode = () => ({ ...checkpointNameOf(code), packed: typesOf(engine) })
     this.#parts = {
       ...options,
       machine: this.#machine,

@@ -31,8 +31,6 @@ export interface TransactionCallerOptions {
   readonly restoredAt: () => number
   /** Whether the log keeps spans, or should begin to. */
   readonly wantsSpans: () => boolean
-  /** See `EventTypeGuard.hasAccepted`. */
-  readonly hasAcceptedTypes: () => boolean
   readonly logger: Logger
   readonly taggers: Taggers
   readonly history: TransactionHistory
@@ -192,14 +190,13 @@ export class TransactionCaller {
     hashes: readonly CallHashes[] | undefined,
     now: number,
   ): Viewed {
-    const { engine, random, taggers, wantsSpans, ordering, logger, hasAcceptedTypes } = this.#options
+    const { engine, random, taggers, wantsSpans, ordering, logger } = this.#options
     const { state, answer } = decision
     const records = Buffer.from(this.#records.written())
     if (records.length === 0 && hashes === undefined) return before
     // An eighth of the entry is left for the tags, the metadata and the receipts.
     const fits = (bytes: number): boolean => bytes + records.length <= (7 / 8) * appendBytes(ordering)
-    const writer = { hasAccepted: hasAcceptedTypes(), room: { fits, logger } }
-    const update = schemaUpdate(engine, before.memberSchemas, state, false, writer)
+    const update = schemaUpdate(engine, before.memberSchemas, state, false, { room: { fits, logger } })
     const announced = update === undefined ? [] : [update]
     const tags = new TagWriter(engine.events, taggers)
     if (before.storesTags) tags.add(engine.events.written(records, before.state.offset), state.offset)

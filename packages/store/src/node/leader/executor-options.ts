@@ -32,7 +32,7 @@ export interface ExecutorLimits {
 /** Dependencies of a `CommandExecutor`. */
 export interface CommandExecutorOptions {
   readonly engine: Machine
-  readonly ordering: Pick<Ordering, 'append' | 'confirm' | 'members'>
+  readonly ordering: Pick<Ordering, 'append' | 'confirm' | 'members'> & Partial<Pick<Ordering, 'nodeId'>>
   readonly clock: Clock
   readonly random: Random
   /** @default silentLogger */
@@ -43,8 +43,8 @@ export interface CommandExecutorOptions {
   readonly restoredAt?: (() => number) | undefined
   /** See `Leadership.term`. @default 0 */
   readonly term?: number | undefined
-  /** See `EventTypeGuard.hasAccepted`. @default false */
-  readonly hasAcceptedTypes?: (() => boolean) | undefined
+  /** See `TypeGuard.hasPassed`. @default false */
+  readonly hasPassedTypes?: (() => boolean) | undefined
   readonly limits: ExecutorLimits
   /** @default the clock, but never before the last batch */
   readonly time?: LogTime

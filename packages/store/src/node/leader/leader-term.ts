@@ -23,7 +23,7 @@ export interface LeaderTermOptions {
   readonly limits: ExecutorLimits
   readonly time: LogTime
   readonly restoredAt?: CommandExecutorOptions['restoredAt']
-  readonly hasAcceptedTypes?: CommandExecutorOptions['hasAcceptedTypes']
+  readonly hasPassedTypes?: CommandExecutorOptions['hasPassedTypes']
   readonly periodic: PeriodicHealth
   readonly disk?: DiskGuard | undefined
   readonly tables?: CommandExecutorOptions['tables']
@@ -62,7 +62,7 @@ export class LeaderTerm {
         up,
         restoredAt: options.restoredAt,
         term: number,
-        hasAcceptedTypes: options.hasAcceptedTypes,
+        hasPassedTypes: options.hasPassedTypes,
         calls,
         disk,
         tables,

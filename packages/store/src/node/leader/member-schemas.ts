@@ -10,11 +10,14 @@ export class MemberSchemas {
   /** Those that differ from this node's. */
   readonly others: readonly PeerSchema[]
   readonly #engine: Machine
+  readonly #ownId: number | undefined
 
-  constructor(engine: Machine, byNode: Folded['memberSchemas']) {
+  /** @param ownId - its entry may be from an earlier start of this node */
+  constructor(engine: Machine, ownId: number | undefined, byNode: Folded['memberSchemas']) {
     this.#engine = engine
+    this.#ownId = ownId
     this.byNode = byNode
-    this.others = peerSchemasOf(engine, byNode)
+    this.others = peerSchemasOf(engine, new Map([...byNode].filter(([id]) => id !== ownId)))
   }
 
   /** The definition that has written the stored data. */
@@ -23,7 +26,7 @@ export class MemberSchemas {
   }
 
   at(byNode: Folded['memberSchemas']): MemberSchemas {
-    return byNode === this.byNode ? this : new MemberSchemas(this.#engine, byNode)
+    return byNode === this.byNode ? this : new MemberSchemas(this.#engine, this.#ownId, byNode)
   }
 
   with(announcement: Announcement): MemberSchemas {

@@ -28,8 +28,6 @@ export class RuleCheck {
   readonly #options: RuleCheckOptions
   #cancel: (() => void) | undefined
   #warnedAtMs = -Infinity
-  #isDone = false
-  #onDone: (() => void) | undefined
 
   constructor(options: RuleCheckOptions) {
     this.#options = options
@@ -40,14 +38,7 @@ export class RuleCheck {
     this.stop()
     const { state, recorded } = this.#options.latest()
     this.hasPassed = false
-    this.#isDone = false
     this.#checkSome(this.#steps(recorded, state))
-  }
-
-  /** Calls `onDone` when every row has been checked, which may be at once. */
-  whenDone(onDone: () => void): void {
-    if (this.#isDone) onDone()
-    else this.#onDone = onDone
   }
 
   stop(): void {
@@ -55,17 +46,8 @@ export class RuleCheck {
   }
 
   *#steps(recorded: string | undefined, state: State): Generator<Violation | undefined, void, undefined> {
-    const { engine, logger } = this.#options
-    yield* engine.schema.ruleViolations(recorded, state)
+    yield* this.#options.engine.schema.ruleViolations(recorded, state)
     this.hasPassed = true
-    // Release 0.9 opened a store with such values, so they hold nothing up.
-    for (const warning of engine.schema.contradictions(recorded, state)) {
-      if (warning !== undefined) logger.warn({ code: 'STORE_RULE_VIOLATED' }, warning)
-      yield undefined
-    }
-    this.#isDone = true
-    this.#onDone?.()
-    this.#onDone = undefined
   }
 
   #checkSome(rows: Iterator<Violation | undefined, void>): void {

@@ -358,7 +358,8 @@ export class Replica {
     try {
       return engine.fold(state, records, batch)
     } catch (error) {
-      throw engine.schema.explain(storedSchemaIn(withAnnouncements(memberSchemas, batch.announced)), error)
+      const recorded = storedSchemaIn(withAnnouncements(memberSchemas, batch.announced))
+      throw engine.schema.explain(recorded, error, [records, state.offset])
     }
   }
 

@@ -5,8 +5,8 @@ import { announceCommand, announcementOf, encodeAnnouncement } from '../../proto
 import type { PartOptions } from '../node-options.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Caller } from '../../client/calls/caller.ts'
-import type { EventTypeGuard } from './event-type-guard.ts'
 import type { SchemaGuard } from './schema-guard.ts'
+import type { TypeGuard } from './type-guard.ts'
 
 /** Dependencies of a {@link CatchUp}. */
 export interface CatchUpOptions extends Pick<
@@ -16,7 +16,7 @@ export interface CatchUpOptions extends Pick<
   readonly replica: Pick<Replica, 'folded'>
   readonly caller: Pick<Caller, 'call'>
   readonly guard: SchemaGuard
-  readonly eventTypes: EventTypeGuard
+  readonly types: TypeGuard
   readonly barrier: () => Promise<unknown>
   /** The definition does not fit the stored data. */
   readonly onMisfit: (error: Error) => void
@@ -64,7 +64,7 @@ export class CatchUp {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    const { guard, eventTypes, barrier, onMisfit, clock, logger } = this.#options
+    const { guard, types, barrier, onMisfit, clock, logger } = this.#options
     // The log backend reports a node that cannot reach its leader, or that does not advance.
     while (
       !(await barrier().then(
@@ -80,8 +80,7 @@ export class CatchUp {
         await guard.verifyInSteps(signal)
         if (signal.aborted) return
       }
-      const deciding = eventTypes.decide(true)
-      if (deciding !== undefined) {
+      for (let deciding = types.decide(true); deciding !== undefined; deciding = types.decide(true)) {
         await deciding
         if (signal.aborted) return
       }
@@ -103,11 +102,11 @@ export class CatchUp {
   }
 
   async #announce(): Promise<void> {
-    const { engine, ordering, limits, replica, caller, eventTypes } = this.#options
+    const { engine, ordering, limits, replica, caller } = this.#options
     const { nodeId } = ordering
     // Without an id or a member list, the announcement could never be withdrawn.
     if (nodeId < 0 || ordering.members === undefined) return
-    const outline = announcementOf(engine, limits.maxImageBytes, eventTypes.hasAccepted)
+    const outline = announcementOf(engine, limits)
     if (replica.folded.memberSchemas.get(nodeId) === outline) return
     await caller.call(announceCommand, encodeAnnouncement({ nodeId, outline }), () => undefined)
   }

@@ -34,7 +34,7 @@ export class SchemaGuard {
    */
   verify(): void {
     const { state, memberSchemas } = this.#folded()
-    this.#options.engine.schema.assertCompatible(memberSchemas.get(recordedSchemaId))
+    this.#options.engine.schema.assertCompatible(memberSchemas.get(recordedSchemaId), this.#isCurrent)
     if (!this.#hasVerifiedRows && state.offset > 0) this.#advance(this.#steps(), () => true)
   }
 
@@ -59,7 +59,7 @@ export class SchemaGuard {
    */
   async opened(catchUp: () => Promise<unknown>): Promise<void> {
     const { memberSchemas } = this.#folded()
-    this.#options.engine.schema.assertCompatible(memberSchemas.get(recordedSchemaId))
+    this.#options.engine.schema.assertCompatible(memberSchemas.get(recordedSchemaId), this.#isCurrent)
     try {
       await this.verifyInSteps()
     } catch (error) {
@@ -84,7 +84,7 @@ export class SchemaGuard {
   *#steps(): Generator<void, void, undefined> {
     const { schema } = this.#options.engine
     const { state, memberSchemas } = this.#folded()
-    schema.assertCompatible(memberSchemas.get(recordedSchemaId))
+    schema.assertCompatible(memberSchemas.get(recordedSchemaId), this.#isCurrent)
     if (this.#hasVerifiedRows || state.offset === 0) return
     const members = [...memberFactsOf(memberSchemas).values()]
     const isAnnounced = members.some(({ definition }) => definition === schema.checksum)

@@ -1,8 +1,7 @@
-import { type Clock, sleep } from '@quorate/base'
+import { type Clock, type Logger, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
-import type { Machine } from '../../state-machine/machine.ts'
-import { describeMisfit, type Misfit, type RecordCheck } from '../../state-machine/migrations/record-check.ts'
-import { definitionChanged, type RecordedSchema } from '../../state-machine/migrations/recorded-schema.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
+import type { Misfit, Pass, TypeCheck } from '../../state-machine/migrations/type-check.ts'
 import type { HistoryExport } from '../events/history-export.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type PastRecords, readRecords, type RecordSource } from '../watch/read-records.ts'
@@ -13,6 +12,7 @@ export interface EventSource extends RecordSource {
   readonly replica: Pick<Replica, 'folded' | 'history'>
   readonly history: { readonly isOn: boolean; export(signal?: AbortSignal): Promise<HistoryExport> }
   readonly clock: Clock
+  readonly logger: Logger
 }
 
 /** A range of offsets. */
@@ -23,99 +23,80 @@ interface Range {
 
 type Records = AsyncIterable<Pick<PastRecords, 'after' | 'records'>>
 
-const recordsPerStep = 500
-const backgroundPauseMs = 5
+const valuesPerStep = 2000
+const reportIntervalMs = 2000
 
 /**
- * The first misfit of each type among the events that this node still has, at the pace of background work.
+ * The first misfit among the present rows and values, and the events and folds that this node still has. It works in short steps,
+ * and logs its progress.
  *
- * @param kind - of the parts that `check` has. A permanent history lacks the records of folds
+ * @throws what reading the events throws, the signal's reason
  */
-export function storedMisfits(
+export async function firstMisfit(
   source: EventSource,
-  check: RecordCheck,
-  range: Range,
+  check: TypeCheck,
   signal: AbortSignal,
-  kind: 'event' | 'fold' = 'event',
-): AsyncIterable<Misfit> {
-  const records =
-    source.history.isOn && kind === 'event'
-      ? inHistory(source, check, range, signal)
-      : retained(source, range)
-  return misfitsIn(records, check, source.clock, backgroundPauseMs, signal)
-}
-
-/**
- * Lets the stored events decide about the changes of `next` that the types alone would refuse. Those are the events of the permanent
- * history, or else of a log that has every record: another node or an archive may replay what this log has compacted.
- *
- * @throws STORE_DEFINITION_CHANGED, what reading the events throws, the signal's reason
- */
-export async function assertEventsFit(
-  source: EventSource,
-  next: Pick<Machine, 'schema' | 'outline'>,
-  stored: RecordedSchema,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const check = next.schema.packed.changedEvents(stored)
-  if (check === undefined) return
-  const { replica, history, clock } = source
-  const range = { after: 0, until: replica.folded.state.offset }
-  const parts = Array.from(check.typeIds, (id) => next.outline[id]!)
-  const assertFit = async (records: Records): Promise<void> => {
-    for await (const misfit of misfitsIn(records, check, clock, 0, signal)) {
-      const problems = next.schema.packed.eventProblems(stored)
-      throw definitionChanged([describeMisfit(misfit), ...problems])
-    }
-  }
-  try {
-    if (!history.isOn) return await assertFit(readRecords(source, { ...range, end: range.until }))
-    await assertFit(inHistory(source, check, range, signal))
-    // Until a purge, a replay runs the `changes` of an erased event.
-    if (
-      replica.history?.erasure?.unpurgedSinceMs &&
-      parts.some((part) => part.kind === 'event' && part.changes)
-    )
-      await assertFit(retained(source, range))
-  } catch (error) {
-    if (!isGone(error)) throw error
-    const reason = `this node lacks the events up to offset ${String(error.details['offset'])}, so it cannot tell whether they fit`
-    throw definitionChanged([...next.schema.packed.eventProblems(stored), reason])
-  }
-}
-
-async function* misfitsIn(
-  stored: Records,
-  check: RecordCheck,
-  clock: Clock,
-  pauseMs: number,
-  signal: AbortSignal | undefined,
-): AsyncGenerator<Misfit, void, undefined> {
-  let hasRoom = timeSlice(clock, recordsPerStep)
-  for await (const { records, after } of stored) {
-    for (const misfit of check.check(records, after)) {
-      if (misfit !== undefined) {
-        check.typeIds.delete(misfit.id)
-        yield misfit
-      }
-      if (check.typeIds.size === 0) return
+): Promise<Misfit | undefined> {
+  const { clock, logger } = source
+  const { state } = source.replica.folded
+  let checked = 0
+  let reportAtMs = clock.now()
+  let hasRoom = timeSlice(clock, valuesPerStep)
+  for await (const [pass, offset] of passesOf(source, check, signal)) {
+    for (const misfit of pass) {
+      if (misfit !== undefined) return misfit
+      checked += 1
       if (hasRoom()) continue
-      await sleep(clock, pauseMs, signal)
-      hasRoom = timeSlice(clock, recordsPerStep)
+      if (clock.now() >= reportAtMs) {
+        reportAtMs = clock.now() + reportIntervalMs
+        const where = offset === undefined ? 'in the rows' : `at offset ${offset} of ${state.offset}`
+        logger.info(
+          { checked, offset, until: state.offset },
+          `checking the types of the stored values: ${checked} so far, ${where}`,
+        )
+      }
+      await sleep(clock, 0, signal)
+      hasRoom = timeSlice(clock, valuesPerStep)
     }
   }
+  return undefined
 }
 
-async function* inHistory(
-  { history, replica }: EventSource,
-  check: RecordCheck,
-  { after, until }: Range,
-  signal: AbortSignal | undefined,
-): Records {
-  const query = [{ tags: [], typeIds: [...check.typeIds] }]
-  const stored = await history.export(signal)
-  for await (const page of stored.events(Math.max(after, replica.history!.start), until, query))
-    for (const { record, offset } of page) yield { records: record, after: offset - 1 }
+/** The passes over all stored values, each with the offset that it follows if it reads records. */
+async function* passesOf(
+  source: EventSource,
+  check: TypeCheck,
+  signal: AbortSignal,
+): AsyncGenerator<readonly [Pass, number?], void, undefined> {
+  const { history, replica } = source
+  const { state } = replica.folded
+  yield [check.inState(state)]
+  const events = check.records.filter(({ shape }) => shape.kind === 'event')
+  if (history.isOn && events.length > 0) {
+    const query = [{ tags: [], typeIds: events.map(({ slot }) => slot.ids.join('.')) }]
+    for await (const page of (await history.export(signal)).events(
+      replica.history!.start,
+      state.offset,
+      query,
+    ))
+      yield [inPage(check, page), page[0]!.offset - 1]
+  }
+  if (!check.records.some((handler) => isOnlyInLog(handler, replica.history, history.isOn))) return
+  for await (const { records, after } of retained(source, { after: 0, until: state.offset }))
+    yield [check.inRecords(records, after), after]
+}
+
+/** A history lacks the records of folds. Until a purge, it also lacks erased events whose `changes` a replay runs. */
+export function isOnlyInLog(
+  { shape }: Misfit['handler'],
+  history: Replica['history'],
+  isOn: boolean,
+): boolean {
+  return !isOn || shape.kind !== 'event' || (shape.changes && Boolean(history?.erasure?.unpurgedSinceMs))
+}
+
+function* inPage(check: TypeCheck, page: readonly EventEntry[]): Pass {
+  for (const { record, offset } of page) yield* check.inRecords(record, offset - 1)
 }
 
 /** The records that the log still has. */

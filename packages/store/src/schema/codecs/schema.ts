@@ -34,6 +34,7 @@ import {
   recordCodec,
   tupleCodec,
 } from './composite-codecs.ts'
+import { declaredCodec, undeclaredCodec } from './declared-codec.ts'
 import { FieldsCodec } from './fields.ts'
 import { packedCodec } from './packed-codec.ts'
 import { convertingCodec, limitedCodec, parsedCodec } from './parsed-codec.ts'
@@ -113,7 +114,7 @@ function compile(schema: Schema): Codec {
   })
   if (positional === undefined) {
     packedSchemas.add(schema)
-    return convertingCodec(packedCodec(def.type), schema)
+    return convertingCodec(def.type === 'transform' ? undeclaredCodec : packedCodec(def.type), schema)
   }
   const isComputed = def.type === 'default' && !hasOwnDefault(positional, nested)
   if (def.type === 'default' && !isComputed) constantDefaults.add(schema)
@@ -162,7 +163,7 @@ function layoutOf(schema: Schema, inner: (schema: Schema) => Codec): Codec | und
     case 'prefault':
       return inner(def.innerType)
     case 'pipe':
-      return inner(def.out)
+      return declaredCodec(inner(def.out))
     case 'default': {
       const make = (): unknown => def.defaultValue
       const codec = inner(def.innerType)
@@ -181,7 +182,10 @@ function layoutOf(schema: Schema, inner: (schema: Schema) => Codec): Codec | und
       return objectCodec(compileFields(def.shape, [], inner))
     case 'union': {
       const options = children()
-      return canTellApart(options) ? unionCodec(options, schema._zod.traits.has('$ZodXor')) : undefined
+      if (!canTellApart(options)) return undefined
+      const codec = unionCodec(options, schema._zod.traits.has('$ZodXor'))
+      // An undeclared output among its options has made it packed.
+      return hasConversions(schema) ? declaredCodec(codec) : codec
     }
     case 'lazy':
       if (isJson(schema)) return plainCodec

@@ -1,6 +1,6 @@
 import { isPacked } from '../codecs/schema.ts'
 import { childrenOf, type Schema } from '../zod/walk.ts'
-import { type TypeTable, typeTableOf } from './value-type.ts'
+import { type TypeTable, typeTableOf } from '../types/value-type.ts'
 
 /** A packed value within a field. */
 export interface PackedPlace {
@@ -8,25 +8,18 @@ export interface PackedPlace {
   readonly positions: readonly number[]
   /** The same for messages. It continues the name of the field. */
   readonly path: string
-  readonly schema: Schema
   readonly type: TypeTable
 }
 
-/** The outermost packed values in a compiled schema, except those whose type is not declared. */
+/** The outermost packed values in a compiled schema. */
 export function packedPlacesIn(schema: Schema, outer: readonly Schema[] = []): PackedPlace[] {
-  if (isPacked(schema)) {
-    const type = typeTableOf(schema)
-    return type[0]!.every((option) => option === 'undeclared')
-      ? []
-      : [{ positions: [], path: '', schema, type }]
-  }
+  if (isPacked(schema)) return [{ positions: [], path: '', type: typeTableOf(schema) }]
   // z.json() is recursive, and not packed.
   if (outer.includes(schema)) return []
   return childrenOf(schema).flatMap(([step, child], position) => {
     const places = packedPlacesIn(child, [...outer, schema])
     if (step === undefined) return places
-    return places.map(({ positions, path, schema: packed, type }) => ({
-      schema: packed,
+    return places.map(({ positions, path, type }) => ({
       type,
       positions: [position, ...positions],
       path: `.${step === '[]' || step === '{}' ? '*' : step}${path}`,

@@ -188,6 +188,7 @@ export class EventCatalog {
     if (handler?.erased === undefined) return undefined
     try {
       const record = handler.replacementOf(data as object, handler.erased(data as never, { tags }) as object)
+      this.decode(record)
       return { record, tags: this.written(record, 0)[0]!.tags }
     } catch (cause) {
       const message = `cannot mask the event at offset ${offset} (${type}): ${errorText(cause)}; nothing was written`
@@ -280,7 +281,8 @@ export class EventCatalog {
       from.beginRecord()
       const count = from.array() - 2
       from.skip()
-      return handler.dataOf(from.number(), count, from)
+      // A misfit keeps its tags, so that a query meets it and fails instead of missing it.
+      return handler.dataOf(from.number(), count, from, reader === this.#eventReader)
     } catch (cause) {
       const type = handler.slot.name
       const message = `an event of ${type} with record id ${handler.typeId} cannot be read: ${errorText(cause)}`

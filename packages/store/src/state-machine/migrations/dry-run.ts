@@ -1,16 +1,16 @@
 import { StoreError } from '../../errors.ts'
 import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import type { Key } from '../../schema/definition/parts.ts'
-import { partDifferences, versionsOf } from '../../schema/evolution/outline-changes.ts'
+import { latestVersion, partDifferences, versionsOf } from '../../schema/evolution/outline-changes.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
 import { UniqueValues } from '../image/unique-values.ts'
 import { DataHandler } from '../parts/data-handler.ts'
 import type { PartHandler, Shown } from '../parts/part-handler.ts'
 import { TableHandler } from '../parts/table-handler.ts'
-import type { RowCheck } from './field-types.ts'
-import type { RecordCheck } from './record-check.ts'
+import { MigratingTableHandler } from './migrating-table-handler.ts'
 import { changedUnique, fieldCheckOf, type PartChange, valueProblem } from './stored-values.ts'
+import type { TypeCheck } from './type-check.ts'
 
 /** A stored row or value that a definition would reject. */
 export interface RejectedRow {
@@ -23,30 +23,24 @@ export interface RejectedRow {
 
 type Check = (stored: unknown) => RejectedRow | undefined
 
-/** How a definition differs from the recorded schema. */
-interface Differences {
-  readonly changeOf: (handler: PartHandler) => PartChange | undefined
-  /** The checks by which a leader would warn of a row or a value. */
-  readonly typeChecksOf: (handler: PartHandler) => readonly RowCheck[]
-  /** The same for events and folds. */
-  readonly recordChecks: readonly RecordCheck[]
-}
+/** How a part differs from the recorded one. */
+type ChangeOf = (handler: PartHandler) => PartChange | undefined
 
 /** Runs the migrations and the changed rules of a definition on the records of a snapshot, and retains none of the rows. */
 export class DryRun {
   /** Rows and values that were checked. */
   checked = 0
-  /** What a leader with the definition would check the stored events and folds for. */
-  readonly recordChecks: readonly RecordCheck[]
+  /** What a start of the definition would check the stored values for. */
+  readonly types: TypeCheck
   readonly #compiled: Compiled
-  readonly #differences: Differences
+  readonly #changeOf: ChangeOf
   readonly #checks = new Map<PartHandler, Check | undefined>()
   readonly #narrowings = new Map<PartHandler, string | undefined>()
 
-  constructor(compiled: Compiled, differences: Differences) {
+  constructor(compiled: Compiled, changeOf: ChangeOf, types: TypeCheck) {
     this.#compiled = compiled
-    this.#differences = differences
-    this.recordChecks = differences.recordChecks.filter(({ typeIds }) => typeIds.size > 0)
+    this.#changeOf = changeOf
+    this.types = types
   }
 
   /** The rejected ones among the next records. */
@@ -54,9 +48,9 @@ export class DryRun {
     for (const from of each(records)) yield* this.#checkRecord(from)
   }
 
-  /** Whether the definition is narrower than a stored layout, so that a replay can meet a record that it cannot read. */
+  /** Whether the definition is narrower than a stored layout, or has a pipe that may be, so that a replay can meet a record that it cannot read. */
   get isNarrower(): boolean {
-    return this.#compiled.handlers.some((handler) => this.#differenceOf(handler) !== undefined)
+    return this.#compiled.handlers.some((handler) => this.#mayMisread(handler))
   }
 
   /** Why a replay would fail at one of these records, even if a later one has replaced it. */
@@ -64,15 +58,15 @@ export class DryRun {
     for (const from of each(records)) {
       const count = from.array() - 2
       const handler = this.#compiled.types.read(from)
-      const difference = handler && this.#differenceOf(handler)
-      if (difference === undefined) continue
+      if (handler === undefined || !this.#mayMisread(handler)) continue
       try {
         // An event's `show` would also run its upcast.
         const itsAction = from.number()
         if (handler instanceof DataHandler) handler.fields.read(from, count)
-        else handler!.show(itsAction, count, from)
+        else handler.show(itsAction, count, from)
       } catch (error) {
-        if (error instanceof UnreadableBytesError) return difference
+        if (error instanceof UnreadableBytesError)
+          return this.#differenceOf(handler) ?? `${handler.slot.name}: ${error.message}`
         // A migration has failed on a row that was replaced since.
         if (!(error instanceof StoreError)) throw error
       }
@@ -80,10 +74,14 @@ export class DryRun {
     return undefined
   }
 
+  #mayMisread(handler: PartHandler): boolean {
+    return this.#differenceOf(handler) !== undefined || handler.types.fields.some(({ hasPipe }) => hasPipe)
+  }
+
   #differenceOf(handler: PartHandler): string | undefined {
     return this.#narrowings.getOrInsertComputed(handler, () => {
       const { name } = handler.slot
-      const was = this.#differences.changeOf(handler)?.was
+      const was = this.#changeOf(handler)?.was
       return was && partDifferences({ name, ...was }, { name, ...handler.shape })[0]
     })
   }
@@ -92,12 +90,21 @@ export class DryRun {
     const count = from.array() - 2
     const handler = this.#compiled.types.read(from)
     if (handler === undefined) return []
-    const check = this.#checks.getOrInsertComputed(handler, () => checkOf(handler, this.#differences))
+    const check = this.#checks.getOrInsertComputed(handler, () =>
+      checkOf(handler, this.#changeOf(handler), this.types),
+    )
     if (check === undefined) return []
     const { name: part } = handler.slot
     let shown: readonly Shown[]
     try {
-      shown = [handler.show(from.number(), count, from) ?? []].flat()
+      const itsAction = from.number()
+      const { at } = from
+      const old =
+        handler instanceof MigratingTableHandler ? handler.storedRow(itsAction, count, from) : undefined
+      const misfit = old && this.types.of(handler, old.version, old.row)
+      if (misfit) throw new StoreError('STORE_DEFINITION_CHANGED', misfit.message, { key: misfit.key })
+      from.at = at
+      shown = [handler.show(itsAction, count, from) ?? []].flat()
     } catch (error) {
       this.checked += 1
       if (error instanceof StoreError)
@@ -120,14 +127,12 @@ function* each(records: Uint8Array): Generator<ByteReader, void, undefined> {
   }
 }
 
-function checkOf(handler: PartHandler, { changeOf, typeChecksOf }: Differences): Check | undefined {
-  const change = changeOf(handler)
+function checkOf(handler: PartHandler, change: PartChange | undefined, types: TypeCheck): Check | undefined {
   if (change === undefined) return undefined
   const { shape, slot } = handler
   const part = slot.name
-  const typeChecks = typeChecksOf(handler)
   const wrongType = (stored: unknown): string | undefined =>
-    typeChecks.reduce<string | undefined>((problem, check) => problem ?? check(stored)?.problem, undefined)
+    types.of(handler, latestVersion(shape), stored)?.message
   if (shape.kind === 'value') {
     return (value) => {
       const message = valueProblem(handler, value, change) ?? wrongType(value)

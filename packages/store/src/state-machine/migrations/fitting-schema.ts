@@ -11,11 +11,6 @@ export interface SchemaRoom {
 /** A local log takes batches of 8 MiB, of which records and results may have 1 MiB each. */
 const maxBytes = 5 * 1_048_576
 
-/** Whether a type was too large to be recorded. No other place is recorded as undeclared. */
-export function isOmitted({ type }: RecordedType): boolean {
-  return type[0]!.every((option) => option === 'undeclared')
-}
-
 /**
  * Encodes `schema` without its largest packed types, as far as that makes it fit, and warns unless that is `recorded` already.
  * The store would otherwise refuse every write for the sake of a check at the next deployment.
@@ -37,7 +32,7 @@ export function encodeFitting(
     bytes -= size - bytesOf(packed[key])
     parts.add(nameOf(schema.outline, key))
     if (!fits()) continue
-    const message = `the packed types of ${[...parts].join(', ')} fit no batch of the log, so the store does not record them, and cannot refuse a change of them; raise the limit of frames or entries, or simplify these schemas`
+    const message = `the packed types of ${[...parts].join(', ')} fit no batch of the log, so the store does not record them, and cannot notice that a field in them is replaced; raise the limit of frames or entries, or simplify these schemas`
     const text = encodeRecordedSchema({ ...schema, packed })
     if (text !== recorded) room.logger?.warn({ code: 'STORE_FRAME_LIMIT_LOW', parts: [...parts] }, message)
     return text

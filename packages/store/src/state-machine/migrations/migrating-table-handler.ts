@@ -116,6 +116,13 @@ export class MigratingTableHandler extends TableHandler {
     this.versions[rows.contents.version]?.write(out, stored, false)
   }
 
+  /** Reads the rest of a record. @returns the row that it sets, in its stored version */
+  storedRow(outerAction: number, outerCount: number, from: ByteReader): OldRow | undefined {
+    const { records, itsAction, count } = this.#readHead(outerAction, outerCount, from)
+    if (itsAction !== records.setAction) return undefined
+    return { version: records.version, row: records.fields.read(from, count) }
+  }
+
   /** Shows the rows of earlier versions as the migrations convert them. */
   override show(outerAction: number, outerCount: number, from: ByteReader): Shown | undefined {
     const { records, itsAction, count } = this.#readHead(outerAction, outerCount, from)
@@ -171,6 +178,8 @@ export class MigratingTableHandler extends TableHandler {
           throw new ValueError(
             'a migration cannot change the key; copy the rows to a new table with a command',
           )
+        const problem = row && to.types.check?.(row)
+        if (problem) throw new ValueError(problem.slice(1))
       } catch (cause) {
         throw this.failure(key, describe(cause), version, cause)
       }

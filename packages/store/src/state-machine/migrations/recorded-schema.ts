@@ -2,7 +2,7 @@ import { StoreError } from '../../errors.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { computedDefaultAdvice } from '../../schema/evolution/outline-changes.ts'
 import { isChangedDefault } from '../../schema/evolution/shape-changes.ts'
-import type { TypeTable } from '../../schema/packed/value-type.ts'
+import type { TypeTable } from '../../schema/types/value-type.ts'
 
 /** What the log says about the definitions that wrote the data. */
 export interface RecordedSchema {
@@ -12,12 +12,8 @@ export interface RecordedSchema {
   readonly rules: Rules
   /** By place. */
   readonly packed: Readonly<Record<string, RecordedType>>
-  /** By place: the last type that the stored events have accepted. */
-  readonly accepted?: Readonly<Record<string, AcceptedType>> | undefined
-  /** A leader has checked the stored values against the packed types with this checksum. It holds only at this offset. */
-  readonly checked?: { readonly checksum: string; readonly offset: number } | undefined
-  /** By record id and position: what is known about the fields whose types need a check of their own. Release 0.12 recorded none. */
-  readonly proofs?: Readonly<Record<string, Readonly<Record<string, FieldProof>>>> | undefined
+  /** A write of an earlier release drops it, since that release does not check what it writes. */
+  readonly types?: RecordedTypes | undefined
   /** Checksums of the last few definitions that wrote, oldest first. Returning to one of them is a rollback. */
   readonly writers: readonly string[]
   /** The checksum of a definition that has written although the stored rows have not passed its new rules. `rules` lacks those. */
@@ -29,20 +25,18 @@ export interface RecordedSchema {
 /** What the log says about the packed values in one place. */
 export interface RecordedType {
   readonly type: TypeTable
-  /** For an event or a fold: former types that say something about the stored values which `type` does not, oldest first. */
-  readonly earlier?: readonly TypeTable[]
-  /** Checksums of the last few types that wrote. */
+  /** Checksums of the last few types that wrote. Release 0.13 needs them. */
   readonly writers: readonly string[]
 }
 
-/** The stored values of a field have the type with this checksum: all of them, or only the events up to an offset. */
-export type FieldProof = readonly [checksum: string, until?: number]
-
-/** A type that fitted the stored events, although it does not describe every value of the type before it. */
-interface AcceptedType {
-  readonly checksum: string
-  /** A node whose type could not be recorded has written since this type last did. */
-  readonly isMixed?: true
+/** What the log says about the output types. A field is named by its record id, its version and its position, as in `10.3/0/2`. */
+export interface RecordedTypes {
+  /** By field: the checksum of the type that all its stored values have passed. */
+  readonly passed: Readonly<Record<string, string>>
+  /** By field and path: the checksum of the text of each transform that has written an undeclared output. */
+  readonly transforms: Readonly<Record<string, Readonly<Record<string, string>>>>
+  /** The key fields that have a conversion. */
+  readonly keys: readonly string[]
 }
 
 /** Fingerprints by record id, then by field. */
@@ -58,8 +52,9 @@ export function withWriter(writers: readonly string[], checksum: string): string
 
 /** The packed types are stored among the rules, where release 0.13 and the stored schemas have them. */
 const packedKey = 'packed-1'
-const checksKey = 'packed-checks-1'
-const proofsKey = 'field-types-1'
+const typesKey = 'types-1'
+/** What release 0.13 has checked. It would keep these after a write that has made them false, so they are dropped. */
+const droppedKeys = ['packed-checks-1', 'field-types-1']
 
 /**
  * The text for the log. It is an outline with one more key, since releases that do not know it take it for the announcement
@@ -69,51 +64,32 @@ export function encodeRecordedSchema({
   outline,
   rules: byId,
   packed,
-  accepted,
-  checked,
-  proofs,
+  types,
   writers,
   unverified,
   masked,
 }: RecordedSchema): string {
-  const rules = {
-    ...byId,
-    // Release 0.13 writes it before the packed types. In another place, each change of leader would change the text.
-    ...(proofs && { [proofsKey]: proofs }),
-    ...(Object.keys(packed).length > 0 && { [packedKey]: packed }),
-    ...((accepted ?? checked) && { [checksKey]: { accepted, checked } }),
-  }
-  return JSON.stringify({ ...outline, recorded: { version: 1, rules, writers, unverified, masked } })
+  const rules = { ...byId, ...(Object.keys(packed).length > 0 && { [packedKey]: packed }) }
+  const recorded = { version: 1, rules, writers, unverified, masked, [typesKey]: types }
+  return JSON.stringify({ ...outline, recorded })
 }
 
 /** Also reads the plain outline of an announcement, which has no rules. */
 export function decodeRecordedSchema(text: string): RecordedSchema {
-  const { recorded, ...outline } = JSON.parse(text) as { readonly recorded?: Omit<RecordedSchema, 'outline'> }
-  const {
-    [packedKey]: packed = {},
-    [checksKey]: checks = {},
-    [proofsKey]: proofs,
-    ...rules
-  } = recorded?.rules ?? {}
-  const { accepted, checked } = checks as Pick<RecordedSchema, 'accepted' | 'checked'>
+  const { recorded, ...outline } = JSON.parse(text) as {
+    readonly recorded?: Omit<RecordedSchema, 'outline'> & { readonly [typesKey]?: RecordedTypes }
+  }
+  const { [packedKey]: packed = {}, ...rules } = recorded?.rules ?? {}
+  for (const key of droppedKeys) Reflect.deleteProperty(rules, key)
   return {
     outline,
     rules,
     packed: packed as unknown as RecordedSchema['packed'],
-    accepted,
-    checked,
-    proofs: proofs as unknown as RecordedSchema['proofs'],
+    types: recorded?.[typesKey],
     writers: recorded?.writers ?? [],
     unverified: recorded?.unverified,
     masked: recorded?.masked,
   }
-}
-
-/** The text for a store whose offset jumps from `from` to `to`, which changes no stored value. */
-export function afterJump(text: string, from: number, to: number): string {
-  const stored = decodeRecordedSchema(text)
-  if (stored.checked?.offset !== from) return text
-  return encodeRecordedSchema({ ...stored, checked: { ...stored.checked, offset: to } })
 }
 
 /** The definition would misread the stored data, or the data violates it. */

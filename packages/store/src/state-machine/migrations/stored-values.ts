@@ -3,8 +3,6 @@ import type { Rows } from '../../schema/definition/rows.ts'
 import type { PartShape, Shape } from '../../schema/codecs/shape.ts'
 import { latestFields, migrationAdvice } from '../../schema/evolution/outline-changes.ts'
 import { changeOf, losesDefault } from '../../schema/evolution/shape-changes.ts'
-import type { TypeChange } from '../../schema/packed/type-changes.ts'
-import { changeCheckOf, contradictionCheckOf, type ValueCheck } from '../../schema/packed/value-check.ts'
 import { fingerprintOf } from '../../schema/zod/fingerprint.ts'
 import { violationOf } from '../../schema/zod/parse.ts'
 import { storedSchema } from '../../schema/zod/variants.ts'
@@ -16,7 +14,6 @@ import type { State } from '../image/state.ts'
 import { describeDuplicate } from '../image/unique-values.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
 import { TableHandler } from '../parts/table-handler.ts'
-import { rowCheckOf, type TypedField } from './field-types.ts'
 
 /** The rule for a whole row or value. */
 const whole = '*'
@@ -39,8 +36,6 @@ export function rulesOf(handler: PartHandler): Record<string, string> {
 export interface PartChange {
   readonly was: PartShape
   readonly hasChanged: (rule: string) => boolean
-  /** The changes inside the packed values of the field at this position that stored values may not fit. */
-  readonly packedChanges: (field: number) => readonly TypeChange[]
   readonly isRollback: boolean
 }
 
@@ -102,8 +97,7 @@ export function valueProblem(handler: PartHandler, value: unknown, change: PartC
   if (part.kind !== 'value' || was === undefined || now === undefined) return undefined
   return prefixed(
     name,
-    validatorOf(part.schema as Schema, was, now, change.hasChanged(whole), change)?.(value) ??
-      packedCheckOf(part.schema as Schema, change.packedChanges(0))?.(value),
+    validatorOf(part.schema as Schema, was, now, change.hasChanged(whole), change)?.(value),
   )
 }
 
@@ -123,9 +117,7 @@ export function fieldCheckOf(
     const was = stored[i]?.[1]
     const validate =
       was && validatorOf(schema as Schema, was, codec.shape, change.hasChanged(String(i)), change)
-    return [validate, packedCheckOf(schema as Schema, change.packedChanges(i))].flatMap((check) =>
-      check ? [(row: AnyRow) => prefixed(`.${name}`, check(row[name]))] : [],
-    )
+    return validate ? [(row: AnyRow) => prefixed(`.${name}`, validate(row[name]))] : []
   })
   if (refinement !== undefined && change.hasChanged(whole)) checks.push((row) => violationOf(refinement, row))
   if (checks.length === 0) return undefined
@@ -145,40 +137,6 @@ function validatorOf(
   if (!isRollback && losesDefault(was, now)) return () => ` ${narrowing}`
   if (narrowing === undefined && !hasNewRules) return undefined
   return (value) => violationOf(storedSchema(schema), value)
-}
-
-function packedCheckOf(schema: Schema, changes: readonly TypeChange[]): ValueCheck | undefined {
-  return changes.length === 0 ? undefined : changeCheckOf(schema, changes)
-}
-
-/**
- * Checks some fields of one table, or a `value`, against their types. It yields once for each row, and ends with the first warning.
- *
- * @param isUnrecorded - the fields have packed values whose types were not recorded
- */
-export function* wrongRowsOf(
-  fields: readonly TypedField[],
-  image: unknown,
-  isUnrecorded = false,
-): Generator<string | undefined, void, undefined> {
-  const handler = fields[0]?.handler
-  if (handler === undefined) return
-  const check = rowCheckOf(fields, isUnrecorded ? contradictionCheckOf : undefined)
-  const cause = `An earlier definition wrote it${isUnrecorded ? ', and readers get a packed value unchanged' : ''}`
-  if (!(handler instanceof TableHandler)) {
-    const wrong = check(image)
-    return yield wrong && `${wrong.problem}. ${cause}; set the value again`
-  }
-  for (const row of image as Iterable<AnyRow>) {
-    const wrong = check(row)
-    if (wrong === undefined) yield undefined
-    else {
-      const advice = wrong.field.isKey
-        ? 'a lookup by the new form of the key misses such rows, so delete each by its stored key and set it again'
-        : 'correct such rows, or append a migration whose fields describe both forms'
-      return yield `${wrong.problem} (in row ${JSON.stringify(handler.keyOf(row))}). ${cause}; ${advice}`
-    }
-  }
 }
 
 function prefixed(prefix: string, problem: string | undefined): string | undefined {

@@ -9,11 +9,19 @@ import type { Indexed, Upcast } from '../../schema/definition/events.ts'
 import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import { action } from '../../schema/record.ts'
 import type { FieldShapes, PartShape } from '../../schema/codecs/shape.ts'
+import { PartTypes } from '../../schema/types/part-types.ts'
 import { checkChange, violationOf } from '../../schema/zod/parse.ts'
 import { storedSchema } from '../../schema/zod/variants.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
 import { DataHandler } from './data-handler.ts'
-import type { Access, Folding, PartHandler, Shown } from './part-handler.ts'
+import {
+  type Access,
+  assertReadable,
+  assertWritable,
+  type Folding,
+  type PartHandler,
+  type Shown,
+} from './part-handler.ts'
 
 const scratch = new ByteWriter()
 
@@ -33,6 +41,8 @@ export class EventHandler extends DataHandler implements PartHandler {
   readonly keepsData: boolean
   readonly #follow: Followed['follow'] | undefined
   readonly #currentFields: FieldsCodec | undefined
+  /** Checks the upcast's result. */
+  readonly #currentTypes: PartTypes | undefined
 
   /** @throws ValueError */
   constructor(slot: Slot, event: Event<Any> & Partial<Followed> & Indexed) {
@@ -46,6 +56,7 @@ export class EventHandler extends DataHandler implements PartHandler {
     this.keepsData = event.tags !== undefined && event.follow === undefined && event.readAs === undefined
     this.#follow = event.follow
     this.#currentFields = event.readAs && fieldsCodecOf(event.readAs.event)
+    this.#currentTypes = this.#currentFields && new PartTypes(this.#currentFields.fields)
     const changes = event.follow !== undefined
     const uses = Array.from(slotsUsed(slot.scope, event.uses), ({ ids }) => ids.join('.')).toSorted()
     this.shape = { kind: 'event', changes, ...(changes && { uses }), fields: this.storedFields }
@@ -55,9 +66,19 @@ export class EventHandler extends DataHandler implements PartHandler {
     return this.fields.shapes
   }
 
-  /** Reads the rest of a record, in the current version. @throws UnreadableBytesError, ValueError, and what the upcast throws */
-  dataOf(itsAction: number, count: number, from: ByteReader): unknown {
-    return this.#current(this.read(itsAction, count, from))
+  /**
+   * Reads the rest of a record, in the current version.
+   *
+   * @param isForReader - the event must have its type
+   * @throws UnreadableBytesError, ValueError, and what the upcast throws
+   */
+  dataOf(itsAction: number, count: number, from: ByteReader, isForReader = true): unknown {
+    const stored = this.read(itsAction, count, from)
+    if (isForReader) assertReadable(this, stored)
+    const data = this.#current(stored)
+    if (isForReader && this.#currentTypes)
+      assertReadable({ slot: this.slot, types: this.#currentTypes }, data)
+    return data
   }
 
   /** Which rule of its fields the stored `data` breaks, if any. */
@@ -98,11 +119,12 @@ export class EventHandler extends DataHandler implements PartHandler {
     if (folding.isExecuting && this.keepsData) {
       from.isImage = false
       folding.told = this.read(itsAction, count, from)
-      return
+      return assertWritable(this, folding.told)
     }
     // It is made for `changes` alone, and what they write is copied.
     from.freezes = false
     const data = this.read(itsAction, count, from)
+    if (folding.isExecuting) assertWritable(this, data)
     // What was written when nothing followed from the event changes nothing later either.
     if (itsAction === action.tell) return
     if (this.#follow === undefined)

@@ -4,11 +4,11 @@ import type { Fold, FoldSteps } from '../../schema/definition/parts.ts'
 import type { Slot } from '../../schema/definition/plan.ts'
 import { StoreError } from '../../errors.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
-import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { action } from '../../schema/record.ts'
 import type { PartShape } from '../../schema/codecs/shape.ts'
 import { DataHandler } from './data-handler.ts'
-import type { Access, Folding, PartHandler } from './part-handler.ts'
+import { type Access, assertWritable, type Folding, type PartHandler } from './part-handler.ts'
 
 /** Keeps an image that is folded by hand. */
 export class FoldHandler extends DataHandler implements PartHandler {
@@ -25,26 +25,37 @@ export class FoldHandler extends DataHandler implements PartHandler {
     this.shape = { kind: 'fold', fields: this.fields.shapes }
   }
 
-  fold(itsAction: number, count: number, from: ByteReader, { images, offset, now }: Folding): void {
+  fold(
+    itsAction: number,
+    count: number,
+    from: ByteReader,
+    { images, offset, now, isExecuting }: Folding,
+  ): void {
     const data = this.read(itsAction, count, from)
+    if (isExecuting) assertWritable(this, data)
     const { index } = this.slot
     images[index] = this.#how.step(images[index], data as never, { offset, now })
   }
 
-  /** @throws STORE_SNAPSHOT_INVALID: its records would give another image */
-  *snapshot(out: ByteWriter, image: unknown): Generator<void, void, undefined> {
+  /** Appends the records that rebuild `image`, and yields each as it is read back. @throws ValueError */
+  *recordsOf(image: unknown, out?: ByteWriter): Generator<unknown, void, undefined> {
     const reader = new ByteReader()
-    let rebuilt = this.empty
     for (const data of this.#how.snapshot(image)) {
-      const start = out.length
-      this.write(out, { data }, false)
-      reader.reset(out.bytes, start, out.length)
+      const to = out ?? new ByteWriter(64)
+      const start = to.length
+      this.write(to, { data }, false)
+      reader.reset(to.bytes, start, to.length)
       const count = reader.array() - 2
       reader.skip()
-      rebuilt = this.#how.step(rebuilt, this.read(reader.number(), count, reader) as never, {
-        offset: 0,
-        now: 0,
-      })
+      yield this.read(reader.number(), count, reader)
+    }
+  }
+
+  /** @throws STORE_SNAPSHOT_INVALID: its records would give another image */
+  *snapshot(out: ByteWriter, image: unknown): Generator<void, void, undefined> {
+    let rebuilt = this.empty
+    for (const data of this.recordsOf(image, out)) {
+      rebuilt = this.#how.step(rebuilt, data as never, { offset: 0, now: 0 })
       yield
     }
     if (isDeepStrictEqual(rebuilt, image)) return

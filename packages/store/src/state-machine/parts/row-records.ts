@@ -8,12 +8,14 @@ import type { Declared } from '../../schema/definition/fields.ts'
 import type { FieldNames, Key, KeyPart } from '../../schema/definition/parts.ts'
 import type { Slot } from '../../schema/definition/plan.ts'
 import { action, typeBytesOf } from '../../schema/record.ts'
+import { PartTypes } from '../../schema/types/part-types.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
 import type { Shown } from './part-handler.ts'
 
 /** The records of a table in one of its versions: 0 at first, and one more after each migration. */
 export class RowRecords {
   readonly fields: FieldsCodec
+  readonly types: PartTypes
   readonly keyNames: readonly string[]
   readonly version: number
   /** The action of a record that sets a row. */
@@ -32,6 +34,7 @@ export class RowRecords {
     this.fields = fieldsCodecOf(declared, unknown === undefined ? this.keyNames : [])
     if (unknown !== undefined)
       throw inside(unknown, new ValueError('the key names it, but it is not a field'))
+    this.types = new PartTypes(this.fields.fields)
     this.version = version
     this.setAction = action.setRow(this.keyNames.length)
     this.#type = typeBytesOf(slot)

@@ -7,7 +7,7 @@ import type { Verdict } from './property.ts'
 import type { Release } from './trial.ts'
 
 const text = { type: 'string' } as const
-const options = { seed: text, seeds: text, checkout: text, previous: text, writer: text }
+const options = { seed: text, seeds: text, checkout: text, writer: text }
 const { values } = parseArgs({ options })
 const first = Number(values.seed ?? randomInt(2 ** 30))
 const seeds = Number(values.seeds ?? 1_000)
@@ -18,7 +18,7 @@ const { describe, planOf } = await import('./trial.ts')
 const load = async (checkout: string | undefined): Promise<Release | undefined> =>
   checkout === undefined ? undefined : import(resolve(checkout, 'packages/store/src/index.ts'))
 const release = (await load(values.checkout)) ?? (await import('../../../src/index.ts'))
-const [previous, writer] = [await load(values.previous), await load(values.writer)]
+const writer = await load(values.writer)
 // A rollback that drops a field causes STORE_FIELDS_IGNORED, which is not about types.
 process.removeAllListeners('warning')
 
@@ -26,12 +26,13 @@ const nameOf = ({ kind, isFault }: Verdict): string => (isFault ? `FAULT ${kind}
 const counts = new Map<string, number>()
 for (let seed = first; seed < first + seeds; seed++) {
   const plan = planOf(seed)
-  for (const [step, verdict] of (await verdictsOn(plan, release, previous, writer)).entries()) {
-    const { before, isFault } = verdict
-    const name = `${before && before.kind !== verdict.kind ? `${nameOf(before)} -> ` : ''}${nameOf(verdict)}`
+  for (const [step, verdict] of (await verdictsOn(plan, release, writer)).entries()) {
+    const { isFault, refusal } = verdict
+    const name = nameOf(verdict)
     counts.set(name, (counts.get(name) ?? 0) + 1)
     if (isFault) process.exitCode = 1
-    if (isFault && counts.get(name)! <= 50) console.log(`${name}, at change ${step + 1} of ${describe(plan)}`)
+    if (isFault && counts.get(name)! <= 50)
+      console.log(`${name}, at change ${step + 1} of ${describe(plan)}${refusal ? `\n  ${refusal}` : ''}`)
   }
 }
 console.log(

@@ -1,4 +1,5 @@
 /** Runs drawn deployments on a store, and checks the property of evolution. */
+import { isDeepStrictEqual } from 'node:util'
 import { errorCode, silentLogger, sleep, systemClock } from '@quorate/base'
 import { type SeededRandom, seededRandom } from '@quorate/base/testing'
 import { z } from 'zod'
@@ -8,6 +9,7 @@ import { inMemory } from '../../support/versions.ts'
 import { changed, isSound, objectOf } from './draw.ts'
 import { type Lie, lieIn } from './judge.ts'
 import {
+  hasUndeclared,
   inputOf,
   leaf,
   type LeafName,
@@ -43,12 +45,13 @@ export interface Plan {
 
 /** What a deployment after the first has met. */
 export interface Outcome {
-  readonly isDryRunOk: boolean
-  readonly isRefused: boolean
+  /** Undefined after another release, whose dry run has other rules. */
+  readonly isDryRunOk: boolean | undefined
+  readonly keepsLayout: boolean
+  readonly refusal: string | undefined
   readonly warnings: readonly string[]
+  /** After a refusal, as the previous definition reads them. */
   readonly values: readonly unknown[]
-  /** A read has failed, which is not silent. */
-  readonly isUnreadable: boolean
 }
 
 /** A call has failed in a way that no schema should cause. */
@@ -146,49 +149,70 @@ function initialOf(root: Type): unknown {
 /**
  * Deploys each definition in turn, until one is refused.
  *
- * @param releaseAt - the release that runs a deployment
+ * @param writer - the release that runs the first deployment
  * @returns undefined if the store takes one of the definitions for invalid
  */
 export async function outcomesOf(
   plan: Plan,
-  releaseAt: (deployment: number) => Release,
+  release: Release,
+  writer: Release,
 ): Promise<(Outcome | Failure)[] | undefined> {
   const place = inMemory()
   const outcomes: (Outcome | Failure)[] = []
-  let isDryRunOk = true
+  const warnings: string[] = []
+  let appends = 0
+  async function open(by: Release, version: Version): Promise<Any> {
+    const { log } = (await place()) as Any
+    const append = log.append.bind(log)
+    log.append = (bytes: Uint8Array) => (appends++, append(bytes))
+    const logger = { ...silentLogger, warn: (_: unknown, text?: string) => void warnings.push(text!) }
+    const history = plan.hasHistory && { history: 'permanent' as const }
+    return await by.openStore(definitionOf(by, plan, version), { log, logger, ...history })
+  }
+  let isDryRunOk: boolean | undefined
+  let stored: unknown[] = []
   try {
     for (const [i, deployment] of plan.deployments.entries()) {
-      const release = releaseAt(i)
-      const warnings: string[] = []
-      const logger = { ...silentLogger, warn: (_: unknown, text?: string) => void warnings.push(text!) }
-      const options = {
-        ...(await place()),
-        logger,
-        ...(plan.hasHistory && { history: 'permanent' as const }),
-      }
-      await using store: Any = await release
-        .openStore(definitionOf(release, plan, deployment), options)
-        .catch((error: unknown) => {
-          if (errorCode(error) !== 'STORE_DEFINITION_CHANGED') throw error
-          return undefined
-        })
-      if (store === undefined)
-        return [...outcomes, { isDryRunOk, isRefused: true, warnings, values: [], isUnreadable: false }]
-      if (i > 0) {
+      const previous = plan.deployments[i - 1]
+      const by = previous === undefined ? writer : release
+      // The upgrade's step: earlier releases have not recorded the text of a transform.
+      if (i === 1 && writer !== release && hasUndeclared(previous!.root))
+        await (await open(release, previous!)).close()
+      const keepsLayout =
+        previous !== undefined && layoutOf(release, plan, previous) === layoutOf(release, plan, deployment)
+      const before = appends
+      let refusal: string | undefined
+      await using store: Any = await open(by, deployment).catch((error: unknown) => {
+        if (errorCode(error) !== 'STORE_DEFINITION_CHANGED') throw error
+        if (appends > before) throw new Error('a refused start has written')
+        refusal = String(error)
+        return open(release, previous!)
+      })
+      if (previous !== undefined) {
         await sleep(systemClock, 100)
-        outcomes.push({ isDryRunOk, isRefused: false, warnings: [...warnings], ...(await read(store, plan)) })
+        const values = await read(store, plan)
+        if (refusal ? !isDeepStrictEqual(structuredClone(values), stored) : values.length !== stored.length)
+          throw new Error('stored values are lost')
+        outcomes.push({ isDryRunOk, keepsLayout, refusal, warnings: warnings.splice(0), values })
       }
       const following = plan.deployments[i + 1]
-      if (following === undefined) break
+      if (following === undefined || refusal !== undefined) break
       for (const { fields, ...keys } of deployment.inputs)
         await store.execute
           .put({ ...(plan.part === 'table' && keys), ...(fields as object) })
           .catch((error: unknown) => {
             if (!/^STORE_(INPUT_INVALID|RECORD_INVALID|UNIQUE_VIOLATION)$/.test(errorCode(error) ?? ''))
               throw error
+            if (/is stored as|has text that|does not match its/.test(String(error)))
+              throw new Error(`an output of zod lacks its type: ${String(error)}`)
           })
       if (deployment.takesSnapshot) await store.snapshot()
-      isDryRunOk = (await release.dryRunUpgrade(store, definitionOf(release, plan, following))).ok
+      // Without the symbol of carried fields and the methods of frozen collections, which differ between releases.
+      stored = structuredClone(await read(store, plan))
+      isDryRunOk =
+        by === release
+          ? wouldOpen(await release.dryRunUpgrade(store, definitionOf(release, plan, following)))
+          : undefined
     }
   } catch (error) {
     if (errorCode(error) === 'STORE_DEFINITION_INVALID') return undefined
@@ -197,21 +221,25 @@ export async function outcomesOf(
   return outcomes
 }
 
-async function read(
-  store: Any,
-  { part, hasHistory }: Plan,
-): Promise<Pick<Outcome, 'values' | 'isUnreadable'>> {
-  const values: unknown[] = []
-  try {
-    if (part === 'table') values.push(...store.image.r)
-    else if (part === 'value') values.push(store.image.r)
-    else if (hasHistory) for await (const { data } of store.events()) values.push(data)
-    else for await (const { record } of await retained(store)) values.push(record.data)
-    return { values, isUnreadable: false }
-  } catch (error) {
-    if (!errorCode(error)?.endsWith('_UNREADABLE')) throw error
-    return { values, isUnreadable: true }
-  }
+/** A dry run also lists the events that break a rule, which a start does not check. */
+function wouldOpen({ problems, rejected, events }: Store.DryRunReport): boolean {
+  const misfits = events?.listed.filter(({ message }) => !message.includes('the schema rejects')) ?? []
+  return problems.length + rejected + misfits.length === 0
+}
+
+/** The outline without the types inside packed values, and without the values of enums. */
+function layoutOf(release: Release, plan: Plan, version: Version): string {
+  const outline = release.outline(definitionOf(release, plan, version))['1']
+  return JSON.stringify(outline, (key, value: unknown) =>
+    key === 'packed' || key === 'one' ? undefined : value,
+  )
+}
+
+async function read(store: Any, { part, hasHistory }: Plan): Promise<unknown[]> {
+  if (part === 'table') return [...store.image.r]
+  if (part === 'value') return [store.image.r]
+  if (hasHistory) return await Array.fromAsync(store.events(), ({ data }: Any) => data)
+  return await Array.fromAsync(await retained(store), ({ record }: Any) => record.data)
 }
 
 /** The records that the log has not compacted. */

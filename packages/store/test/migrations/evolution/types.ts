@@ -151,7 +151,7 @@ const table = {
     schema: () => z.string().transform((text) => text.length),
     inputs: texts,
     has: of('number'),
-    tighter: ['undeclaredList'],
+    tighter: ['undeclaredList', 'length'],
   },
   undeclaredList: { schema: () => z.string().transform((text) => [text]), inputs: texts, has: Array.isArray },
 } satisfies Record<string, Leaf>
@@ -317,6 +317,12 @@ export function typesIn(type: Type): Type[] {
   mapNested(type, (nested) => (all.push(...typesIn(nested)), nested))
   return all
 }
+
+export function hasLeaf(type: Type, name: RegExp): boolean {
+  return typesIn(type).some((each) => each.kind === 'leaf' && name.test(each.name))
+}
+
+export const hasUndeclared = (type: Type): boolean => hasLeaf(type, /^undeclared/)
 
 export function textOf(type: Type): string {
   if (type.kind === 'leaf') return type.name

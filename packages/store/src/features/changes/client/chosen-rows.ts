@@ -6,6 +6,7 @@ import type { Key, KeyPart } from '../../../schema/definition/parts.ts'
 import { TypeTable } from '../../../schema/record.ts'
 import type { AnyRow } from '../../../state-machine/image/row-indexes.ts'
 import { type FieldValue, migrationsOf, RowSelection, type TablePrefix } from '../row-selection.ts'
+import { assertReadable } from '../../../state-machine/parts/part-handler.ts'
 import type { TableHandler } from '../../../state-machine/parts/table-handler.ts'
 import type { ChangedRow } from './client-change.ts'
 
@@ -47,6 +48,7 @@ export class ChosenRows {
         const record = table?.show(from.number(), count, from)
         if (table === undefined || record === undefined || Array.isArray(record)) throw notChosen()
         const after = 'set' in record ? (record.set as AnyRow) : undefined
+        if (after !== undefined) assertReadable(table, after)
         const key = Object.freeze(after ? table.keyOf(after) : (record as { readonly delete: Key }).delete)
         if (!this.#selection.has(table, key, after)) throw notChosen()
         // A migration of this definition has dropped the row.

@@ -13,7 +13,7 @@ export type TypeRef = number | readonly string[]
 
 /**
  * One alternative of a type. A string is a primitive (`number`), a literal (`number:1`), `any`, or `undeclared` for the output
- * of a transform or of `z.custom()`.
+ * of a transform or of `z.custom()`. `text:trim,lower` is a string that these normalizers leave as it is, and `pattern:` one that matches.
  */
 export type Option<Ref = TypeRef> = string | Container<Ref>
 
@@ -23,14 +23,14 @@ export interface Container<Ref = TypeRef> {
   readonly fields: readonly NamedField<Ref>[]
   /** The type of the entries that `fields` does not name. */
   readonly rest?: Ref | undefined
-  /** The type of the keys of a map. */
+  /** The type of the keys of a map, or of a record that normalizes them. */
   readonly key?: Ref | undefined
   /** `rest` is that of a record that restricts its keys, so a given name may never have had this type. */
   readonly hasKeyRule?: true | undefined
   /** In a loose record, `rest` applies only to the keys that this schema accepts. A function, so that JSON omits it. */
   readonly restKeys?: (() => Schema) | undefined
-  /** The schema of the keys of any record that is not made of `fields` alone. JSON omits it too. */
-  readonly keys?: (() => Schema) | undefined
+  /** Tells a reader of the JSON that there is such a schema. */
+  readonly isLoose?: true | undefined
 }
 
 /** A field of a {@link Container}. */
@@ -49,27 +49,20 @@ export interface NamedField<Ref = TypeRef> {
 /** The schemas that one value satisfies: several within an intersection. */
 type AllOf = readonly Schema[]
 
-/** Options of {@link typeTableOf}. */
-interface TableOptions {
-  /** Receives the schemas with a default or a `catch`, by type. zod does not hold their values to that type. */
-  readonly fallbacks?: Map<TypeRef, readonly Schema[]>
-  /** Receives the schemas that each type describes, where that type has strings. */
-  readonly texts?: Map<TypeRef, readonly Schema[]> | undefined
-  /** Gives the table that release 0.10 computed, for its checksum. It has an entry for each schema, and takes defaults from `optin`. */
-  readonly isLegacy?: boolean
-}
+/** Describes some schemas more exactly. @param inner - describes a schema that stands for the same value @returns undefined for the others */
+export type Describe = (
+  schema: Schema,
+  inner: (nested: Schema) => Option<AllOf>[],
+) => Option<AllOf>[] | undefined
 
-/** Describes the outputs of a schema. It calls no default, transform or refinement. */
-export function typeTableOf(
-  root: Schema,
-  { fallbacks, texts, isLegacy = false }: TableOptions = {},
-): TypeTable {
+/** Describes the outputs of a schema. By itself, it calls no default, transform or refinement. */
+export function typeTableOf(root: Schema, describe?: Describe): TypeTable {
   const table: (readonly Option[])[] = []
   const ids = new Map<Schema, number>()
   const indexes = new Map<string, number>()
 
   function idOf(schemas: AllOf = []): string {
-    const targets = schemas.map((each) => (!isLegacy && defOf(each).type === 'lazy' ? resolved(each) : each))
+    const targets = schemas.map((each) => (defOf(each).type === 'lazy' ? resolved(each) : each))
     for (const schema of targets) ids.getOrInsert(schema, ids.size)
     return targets.map((schema) => ids.get(schema)).join()
   }
@@ -82,7 +75,6 @@ export function typeTableOf(
       rest: idOf(option.rest),
       key: idOf(option.key),
       restKeys: option.restKeys && idOf([option.restKeys()]),
-      keys: texts && option.keys && idOf([option.keys()]),
     }
   }
 
@@ -91,23 +83,14 @@ export function typeTableOf(
     const id = idOf(schemas)
     const known = indexes.get(id)
     if (known !== undefined) return known
-    const found: Schema[] = []
-    const options = [...new Set(schemas.map((schema) => optionsOf(schema, [], found)).reduce(intersect))]
-    const hasText = texts !== undefined && options.includes('string')
-    if (table.length > 0 && options.every((option) => typeof option === 'string')) {
-      fallbacks?.set(options, found)
-      if (hasText) texts.set(options, schemas)
-      return options
-    }
+    const options = [...new Set(schemas.map((schema) => optionsOf(schema, [], describe)).reduce(intersect))]
+    if (table.length > 0 && options.every((option) => typeof option === 'string')) return options
     // Each `Node.optional()` is another schema. An entry for each would repeat every option of `Node`.
-    const content =
-      isLegacy || hasText ? id : JSON.stringify([options.map(contentOf), fallbacks && idOf(found)])
+    const content = JSON.stringify(options.map(contentOf))
     const same = indexes.get(content)
     const index = same ?? table.push([]) - 1
     indexes.set(id, index).set(content, index)
     if (same !== undefined) return same
-    fallbacks?.set(index, found)
-    if (hasText) texts.set(index, schemas)
     table[index] = options.map((option) => (typeof option === 'string' ? option : linked(option)))
     return index
   }
@@ -123,16 +106,13 @@ export function typeTableOf(
 
   function linkedField(field: NamedField<AllOf>): NamedField {
     const type = refOf(field.type)
-    const inputs = field.type.map((schema) => schema._zod.optin)
-    const hasDefault = isLegacy && !inputs.includes('defaulted') ? undefined : field.hasDefault
-    const isOptional = !hasDefault && inputs.every((input) => input === 'optional')
-    const isUndeclared = typeof type !== 'number' && type.includes('undeclared')
+    const isOptional = !field.hasDefault && field.type.every((schema) => schema._zod.optin === 'optional')
+    const isUnknown = typeof type !== 'number' && type.includes('undeclared')
     let staysAbsent: boolean | undefined
     return {
       ...field,
       type,
-      hasDefault,
-      mayBeAbsent: (isOptional && isUndeclared) || undefined,
+      mayBeAbsent: (isOptional && isUnknown) || undefined,
       staysAbsent: isOptional ? () => (staysAbsent ??= field.type.every(keepsUndefined)) : undefined,
     }
   }
@@ -167,7 +147,22 @@ export function literalOf(value: z.core.util.Primitive): string {
 
 /** An option without its contents or its literal value. */
 export function kindOf(option: Option<unknown>): string {
-  return typeof option === 'string' ? option.split(':', 1)[0]! : option.kind
+  if (typeof option !== 'string') return option.kind
+  return isTextRule(option) ? 'string' : option.split(':', 1)[0]!
+}
+
+function isTextRule(option: Option<unknown>): boolean {
+  return typeof option === 'string' && /^(text|pattern):/.test(option)
+}
+
+/** Whether a type says nothing about its values. */
+export function isUndeclared(table: TypeTable): boolean {
+  return table[0]!.every((option) => option === 'undeclared')
+}
+
+/** Identifies a container across type tables, by the names of its fields. */
+export function signatureOf({ fields }: Container): string {
+  return JSON.stringify(fields.map(({ name }) => name).toSorted())
 }
 
 /** Whether `wide` is no container, and has every value of `narrow`. */
@@ -180,7 +175,7 @@ export function includes(wide: Option<unknown>, narrow: Option<unknown>): boolea
 /** A type as messages show it. */
 export function typeName(options: readonly Option[]): string {
   const names = options.map((option) =>
-    typeof option === 'string' ? option.replace(/^\w+:(.*)/s, '"$1"') : option.kind,
+    typeof option === 'string' && !isTextRule(option) ? option.replace(/^\w+:(.*)/s, '"$1"') : kindOf(option),
   )
   return [...new Set(names)].join(' | ') || 'never'
 }
@@ -193,12 +188,13 @@ const classKinds = new Map<unknown, string>([
   [Map, 'map'],
 ])
 
-function optionsOf(schema: Schema, outer: readonly Schema[], fallbacks: Schema[]): Option<AllOf>[] {
+function optionsOf(schema: Schema, outer: readonly Schema[], describe?: Describe): Option<AllOf>[] {
   // A union that has itself as an option gains no values from that.
   if (outer.includes(schema)) return []
-  const inner = (nested: Schema): Option<AllOf>[] => optionsOf(nested, [...outer, schema], fallbacks)
+  const inner = (nested: Schema): Option<AllOf>[] => optionsOf(nested, [...outer, schema], describe)
+  const described = describe?.(schema, inner)
+  if (described !== undefined) return described
   const def = defOf(schema)
-  if (def.type === 'default' || def.type === 'prefault' || def.type === 'catch') fallbacks.push(schema)
   switch (def.type) {
     case 'string':
     case 'number':
@@ -306,9 +302,10 @@ function eitherOf(one: Schema, other: Schema): Schema {
     .getOrInsertComputed(other, () => z.union([one, other]))
 }
 
-function recordOf({ keyType, valueType, mode, partial }: z.core.$ZodRecordDef): Container<AllOf> {
+/** A record as an object. */
+export function recordOf({ keyType, valueType, mode, partial }: z.core.$ZodRecordDef): Container<AllOf> {
   // A record whose keys are an enum has a field for each. The values of a pipe are its inputs, which are not stored.
-  const keys = optionsOf(keyType, [], [])
+  const keys = optionsOf(keyType, [])
   const names = keys.every((key) => key !== kindOf(key)) && keyType._zod.values ? (keys as string[]) : []
   const isComplete = partial !== true && defOf(keyType).type !== 'pipe'
   const fields = names
@@ -322,12 +319,11 @@ function recordOf({ keyType, valueType, mode, partial }: z.core.$ZodRecordDef): 
       rest: [valueType],
       hasKeyRule: true,
       restKeys: keySchema,
-      keys: keySchema,
     }
   if (fields.length > 0) return { kind: 'object', fields }
   const def = defOf(keyType)
   const hasKeyRule = def.type !== 'string' || 'format' in def || Boolean(def.checks?.length)
-  return { kind: 'object', fields, rest: [valueType], hasKeyRule: hasKeyRule || undefined, keys: keySchema }
+  return { kind: 'object', fields, rest: [valueType], hasKeyRule: hasKeyRule || undefined }
 }
 
 function intersect(left: readonly Option<AllOf>[], right: readonly Option<AllOf>[]): Option<AllOf>[] {
@@ -339,6 +335,9 @@ function intersect(left: readonly Option<AllOf>[], right: readonly Option<AllOf>
         return [{ ...declared, rest: [untyped] }]
       if (includes(one, other)) return [other]
       if (includes(other, one)) return [one]
+      // One rule of two is enough to describe every such value.
+      if (kindOf(one) === kindOf(other) && (isTextRule(one) || isTextRule(other)))
+        return [isTextRule(one) ? other : one]
       if (typeof one === 'string' || typeof other === 'string' || one.kind !== other.kind) return []
       return [merged(one, other)]
     }),
@@ -363,8 +362,9 @@ function merged(one: Container<AllOf>, other: Container<AllOf>): Container<AllOf
         ? [eitherOf(one.rest[0]!, other.rest[0]!)]
         : both(one.rest, other.rest),
     hasKeyRule,
-    key: both(one.key, other.key),
+    key: one.kind === 'map' ? both(one.key, other.key) : undefined,
     restKeys: limited?.restKeys,
+    isLoose: limited?.isLoose,
   }
 }
 
