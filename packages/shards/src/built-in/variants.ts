@@ -1,5 +1,13 @@
 /** The forms of a table's schema that check a new value and a stored one. */
-import { copySchema, defOf, eachNested, mappedChildren, memoized, type Schema } from '@quorate/store/internal'
+import {
+  copySchema,
+  defOf,
+  eachNested,
+  guardedCopy,
+  mappedChildren,
+  memoized,
+  type Schema,
+} from '@quorate/store/internal'
 import { z } from 'zod'
 import { parsed, safeParse } from '../server/inputs.ts'
 import { defaultOf } from './defaults.ts'
@@ -9,15 +17,17 @@ type Variant = (schema: Schema) => Schema
 /** @param isLarge - the value may have so many invalid items that their issues would exhaust the heap. Its check is slower */
 type Variants = (schema: Schema, isLarge: boolean) => Schema
 
+type Copy = typeof guardedCopy
+
 /** Checks a stored value. @throws an Error that lists the first issues */
 export type Reader = (schema: Schema, isLarge: boolean, value: unknown) => unknown
 
 /** For a new value. */
-export const writing: Variants = bySize(() => true)
+export const writing: Variants = bySize(() => true, guardedCopy)
 
 /** It fills in the defaults that `keepsDefault` accepts. */
 export function readerWith(keepsDefault: (schema: Schema) => boolean): Reader {
-  const filling = bySize(keepsDefault)
+  const filling = bySize(keepsDefault, copySchema)
   return (schema, isLarge, value) => {
     const strict = filling(schema, isLarge)
     const result = formatsMayChoose(strict) ? safeParse(strict, value) : undefined
@@ -25,14 +35,14 @@ export function readerWith(keepsDefault: (schema: Schema) => boolean): Reader {
   }
 }
 
-function bySize(keepsDefault: (schema: Schema) => boolean): Variants {
-  const small = variant(keepsDefault, (item) => item)
-  const large = variant(keepsDefault, aborting)
+function bySize(keepsDefault: (schema: Schema) => boolean, copy: Copy): Variants {
+  const small = variant(keepsDefault, copy, (item) => item)
+  const large = variant(keepsDefault, copy, aborting)
   return (schema, isLarge) => (isLarge ? large : small)(schema)
 }
 
 /** Refuses unknown fields, which zod would drop. Unlike zod, it also checks a default, because the next read would. */
-function variant(keepsDefault: (schema: Schema) => boolean, ofItem: Variant): Variant {
+function variant(keepsDefault: (schema: Schema) => boolean, copy: Copy, ofItem: Variant): Variant {
   const map: Variant = memoized((schema) => {
     const def = defOf(schema)
     if (def.type === 'default' || def.type === 'prefault') {
@@ -42,9 +52,8 @@ function variant(keepsDefault: (schema: Schema) => boolean, ofItem: Variant): Va
     }
     const changes = mappedChildren(schema, map)
     if (def.type === 'array') changes['element'] = ofItem(changes['element'] as Schema)
-    if (takesAnyKey(schema)) return refusingProto(copySchema(schema, changes))
     if (def.type === 'object') changes['catchall'] ??= z.never()
-    return Object.keys(changes).length === 0 ? schema : copySchema(schema, changes)
+    return Object.keys(changes).length === 0 ? schema : copy(schema, changes)
   })
   return map
 }
@@ -55,29 +64,7 @@ const abortAtIssue = z.check(({ issues }) => {
 
 /** zod continues with the next item after a failed check such as `min`. */
 function aborting(item: Schema): Schema {
-  const copy = copySchema(item, { checks: [...(defOf(item).checks ?? []), abortAtIssue] })
-  return takesAnyKey(item) ? refusingProto(copy) : copy
-}
-
-function takesAnyKey(schema: Schema): boolean {
-  const def = defOf(schema)
-  return (
-    def.type === 'record' ||
-    (def.type === 'object' && def.catchall !== undefined && defOf(def.catchall).type !== 'never')
-  )
-}
-
-/** Changes a copy of a schema that takes any key. zod would drop `__proto__`, which cannot be stored. */
-function refusingProto(schema: Schema): Schema {
-  const run = schema._zod.run.bind(schema._zod)
-  schema._zod.run = (payload, context) => {
-    const input: unknown = payload.value
-    if (typeof input !== 'object' || input === null || !Object.hasOwn(input, '__proto__'))
-      return run(payload, context)
-    payload.issues.push({ code: 'custom', message: "'__proto__' is not allowed as a property name", input })
-    return payload
-  }
-  return schema
+  return copySchema(item, { checks: [...(defOf(item).checks ?? []), abortAtIssue] })
 }
 
 /** The definition states these itself. */

@@ -5,6 +5,7 @@ import type { Entry } from '../sorted-files/page.ts'
 import { compareKeys, listOf } from '../state-machine/image/key-order.ts'
 import { type AnyRow, keyOf, type Layout } from '../state-machine/image/row-indexes.ts'
 import { isSame } from '../state-machine/image/same.ts'
+import { checkKey } from '../state-machine/image/sought.ts'
 import { byKey, type Order, type Selection, TableRows } from '../state-machine/image/table-rows.ts'
 import { present, tombstone } from './cursors.ts'
 import { type Bytes, endOfFields, keyIn, rangeOf } from './keys.ts'
@@ -125,6 +126,7 @@ export class DiskRows extends TableRows {
 
   #rowWith(key: Key, freezes: boolean): AnyRow | undefined {
     const { layout, codec } = this.#format
+    checkKey(layout.key, key)
     const value = this.#stored(this.#keyOf(key))
     const row = value === tombstone ? undefined : codec.decode(value, freezes).row
     // 1, 1n and true have the same bytes.

@@ -4,6 +4,7 @@ import { ByteWriter } from '../bytes/byte-writer.ts'
 import { type Codec, integerCodec, jsonOf, numberCodec, plainCodec, stringCodec } from './codec.ts'
 import type { FieldsCodec } from './fields.ts'
 import { readName, writeName } from './plain-value.ts'
+import { notPlain } from './storable.ts'
 import { expected, inside, ValueError } from './value-error.ts'
 
 /** The bytes of `undefined`. */
@@ -198,7 +199,7 @@ export function tupleCodec(items: readonly Codec[], rest?: Codec): Codec {
 export function recordCodec(element: Codec): Codec {
   return {
     write(out, value, check) {
-      if (!isPlainObject(value)) throw expected('an object', value)
+      if (!isPlainObject(value)) throw notPlain(value)
       const names = Object.keys(value)
       out.map(names.length)
       for (const name of names) {

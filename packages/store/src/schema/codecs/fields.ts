@@ -8,7 +8,8 @@ import type { Schema } from '../zod/walk.ts'
 import type { Check, Field } from './codec.ts'
 import { type ObjectReader, objectReaderOf, type ObjectWriter, objectWriterOf } from './object-functions.ts'
 import type { FieldShapes } from './shape.ts'
-import { expected, inside, ValueError } from './value-error.ts'
+import { notPlain } from './storable.ts'
+import { inside, ValueError } from './value-error.ts'
 
 /**
  * The property that holds the fields which only newer definitions know, still encoded. It is an ordinary property, so copies of
@@ -121,7 +122,7 @@ export class FieldsCodec {
     least: number,
     isStored: IsStored | undefined,
   ): number {
-    if (!isPlainObject(object)) throw expected('an object', object)
+    if (!isPlainObject(object)) throw notPlain(object)
     const { fields } = this
     const begin = out.length
     const ends = this.#ends

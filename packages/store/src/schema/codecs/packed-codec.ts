@@ -6,7 +6,7 @@ import { immutableDate, immutableMap, immutableSet } from '../bytes/immutable.ts
 import { ownBuffer, rowBuffer } from '../bytes/row-buffers.ts'
 import { Marked } from '../definition/marked.ts'
 import type { Codec } from './codec.ts'
-import { cannotStore, inside, ValueError } from './value-error.ts'
+import { cannotStore, inside, protoFault, ValueError } from './value-error.ts'
 
 /** The extension around a packed value. Inside it, an older release can skip and carry a value that it cannot read. */
 export const packedExtension = 0x51
@@ -173,7 +173,7 @@ function toWire(value: unknown, depth: number, use: Use): unknown {
   if (isPlainObject(value)) {
     if (Symbol.iterator in value) throw new ValueError('an iterator cannot be stored')
     if (Object.hasOwn(value, '__proto__'))
-      throw inside('__proto__', new ValueError(`'__proto__' is not allowed as a property name`))
+      throw inside('__proto__', new ValueError(protoFault))
     const wire = new Map<string, unknown>()
     for (const name of Object.keys(value))
       wire.set(wellFormed(name), nestedToWire(value[name], name, depth, use))

@@ -1,7 +1,7 @@
 import { isInstance, isPlainObject } from '@quorate/base/internal'
 import { type ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import type { ByteWriter } from '../bytes/byte-writer.ts'
-import { cannotStore, inside, ValueError } from './value-error.ts'
+import { cannotStore, inside, protoFault, ValueError } from './value-error.ts'
 
 /** Writes anything that is not an array or an object. @throws ValueError */
 export function writePrimitive(out: ByteWriter, value: unknown): void {
@@ -67,7 +67,7 @@ export function writePlain(out: ByteWriter, value: unknown, depth = 0): void {
 
 /** Writes the name of a property. @throws ValueError */
 export function writeName(out: ByteWriter, name: string): void {
-  if (name === '__proto__') throw new ValueError(`'__proto__' is not allowed as a property name`)
+  if (name === '__proto__') throw new ValueError(protoFault)
   writeString(out, name)
 }
 

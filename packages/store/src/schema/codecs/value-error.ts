@@ -1,4 +1,4 @@
-import { kindOf } from '@quorate/base/internal'
+import { isInstance, kindOf } from '@quorate/base/internal'
 import { Marked } from '../definition/marked.ts'
 
 /** A value cannot be stored, or its schema rejects it. `path` leads to it. */
@@ -6,6 +6,8 @@ export class ValueError extends Error {
   override readonly name = 'ValueError'
   readonly path: (string | number)[] = []
 }
+
+export const protoFault = "'__proto__' is not allowed as a property name"
 
 /** `error`, found inside `step`. */
 export function inside(step: string | number, error: unknown): unknown {
@@ -25,5 +27,6 @@ export function cannotStore(value: unknown): ValueError {
     const name = value.kind === 'input' ? 'asInput' : 'asStored'
     return new ValueError(`${name}() applies only where a command or a migration could run a transform`)
   }
-  return new ValueError(`${kindOf(value)} cannot be stored`)
+  const isInvalid = isInstance(value, Date) && Number.isNaN(value.getTime())
+  return new ValueError(`${isInvalid ? 'an invalid date' : kindOf(value)} cannot be stored`)
 }

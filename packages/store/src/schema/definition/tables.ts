@@ -34,7 +34,10 @@ type Leading<K> = K extends readonly [...infer First, unknown]
 /** A key or its first fields. The first field alone needs no brackets. */
 type Beginning<K> = K extends readonly [infer First, ...unknown[]] ? Leading<K> | First : K
 
-/** Rows in order. Strings sort by UTF-16 code unit and after numbers; in an index, absent values sort first. */
+/**
+ * Rows in order. Strings sort by UTF-16 code unit and after numbers; in an index, absent values sort first.
+ * A query throws a TypeError for a value that no row can have, such as an instance of a class or an invalid date, and for a bound without an order.
+ */
 export interface Ordered<K, R> extends Iterable<R> {
   range(range: Range<Beginning<K>>): Iterable<R>
   /**

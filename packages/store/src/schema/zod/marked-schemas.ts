@@ -1,8 +1,10 @@
 import { z } from 'zod'
 import { hasMarks, Marked } from '../definition/marked.ts'
 import { hasConversions, lastOverwriteOf } from './conversions.ts'
+import { isGuarded } from './plain-guard.ts'
 import {
   copy,
+  guardedCopy,
   keptPartial,
   mappedChildren,
   type Mapper,
@@ -60,7 +62,7 @@ export const outputSchema: Mapper = memoized((schema) => {
     if (!('issues' in result) || result.issues.length > 0) return result
     // A nested `trim` or the like must not change what the overwrite has returned.
     if (lastOverwriteOf(schema) >= 0 && !hasMarks(value)) result.value = value
-    else if (defOf(base).type === 'object') copySymbols(value as object, result.value as object)
+    else if (isGuarded(base)) copySymbols(value as object, result.value as object)
     return result
   })
   // The enclosing object or tuple reads these to decide what an absent value means.
@@ -73,13 +75,9 @@ const missing = 'it is missing; if its transform can return undefined, declare t
 function strictOutputsOf(schema: Schema): Schema {
   const outputs = outputsOf(schema, outputSchema)
   const given = defOf(schema)
-  const def = defOf(outputs)
   // A property name cannot be wrapped.
-  if (given.type === 'record')
-    return copy(outputs, { keyType: keptPartial(given.keyType, storedSchema(given.keyType)) })
-  return def.type === 'object' && def.catchall === undefined
-    ? copy(outputs, { catchall: z.never() })
-    : outputs
+  if (given.type === 'record') return guardedCopy(outputs, { keyType: keptPartial(given.keyType, storedSchema(given.keyType)) })
+  return given.type === 'object' ? guardedCopy(outputs, given.catchall ? {} : { catchall: z.never() }) : outputs
 }
 
 /** A schema that describes itself as `base`. A union with `z.instanceof(Marked)` would replace the error messages by its own. */

@@ -14,6 +14,7 @@ import {
   reindexed,
 } from './row-indexes.ts'
 import { isSame } from './same.ts'
+import { checkKey } from './sought.ts'
 import { byKey, type Order, type Selection, TableRows } from './table-rows.ts'
 
 /** Shared by the versions of a table whose indexes are postponed. */
@@ -52,6 +53,7 @@ export class RowMap extends TableRows {
   }
 
   get(key: Key): AnyRow | undefined {
+    checkKey(this.#layout.key, key)
     return this.#rows.get(key)
   }
 

@@ -6,6 +6,7 @@ import { showRows } from './inspect-rows.ts'
 import { compareKeys, indexBound, indexPart } from './key-order.ts'
 import { type AnyRow, keyOf, type Layout } from './row-indexes.ts'
 import { isSame } from './same.ts'
+import { checkBound, checkFilter, checkKey } from './sought.ts'
 import { type Duplicate, hasAll } from './unique-values.ts'
 
 /** An order of the rows: the position of an index in the layout, or {@link byKey}. */
@@ -67,18 +68,16 @@ export abstract class TableRows implements Rows<Key, AnyRow>, Ordered<Key, AnyRo
     return { [Symbol.iterator]: () => compared(this.#layout, older, this) }
   }
 
-  *where(fields: AnyRow): Generator<AnyRow, void, undefined> {
-    const wanted = Object.keys(fields)
-    for (const row of this.#candidates(fields)) {
-      if (wanted.every((name) => isSame(row[name], fields[name]))) yield row
-    }
+  where(fields: AnyRow): Generator<AnyRow, void, undefined> {
+    checkFilter(fields)
+    return this.#matching(fields)
   }
 
   range(range: Range<Key>): Iterable<AnyRow> {
-    return limited(() => this.scan(byKey, boundsOf(range)), range.limit)
+    return this.#range(byKey, range)
   }
   prefix(prefix: Key, text?: string): Iterable<AnyRow> {
-    return limited(() => this.scan(byKey, { prefix, text }))
+    return this.#prefix(byKey, prefix, text)
   }
   first(): AnyRow | undefined {
     return firstOf(this)
@@ -94,8 +93,8 @@ export abstract class TableRows implements Rows<Key, AnyRow>, Ordered<Key, AnyRo
   by(index: FieldNames): Ordered<Key, AnyRow> {
     const order = this.#orderOf(index)
     return {
-      range: (range) => limited(() => this.scan(order, indexRange(range)), range.limit),
-      prefix: (prefix, text) => limited(() => this.scan(order, { prefix: indexBound(prefix), text })),
+      range: (range) => this.#range(order, range),
+      prefix: (prefix, text) => this.#prefix(order, prefix, text),
       first: () => firstOf(this.scan(order, {})),
       last: () => firstOf(this.scan(order, { reverse: true })),
       [Symbol.iterator]: () => this.scan(order, {}),
@@ -123,6 +122,32 @@ export abstract class TableRows implements Rows<Key, AnyRow>, Ordered<Key, AnyRo
       }
     }
     return undefined
+  }
+
+  *#matching(fields: AnyRow): Generator<AnyRow, void, undefined> {
+    const wanted = Object.keys(fields)
+    for (const row of this.#candidates(fields)) {
+      if (wanted.every((name) => isSame(row[name], fields[name]))) yield row
+    }
+  }
+
+  #range(order: Order, range: Range<Key>): Iterable<AnyRow> {
+    const names = this.#namesOf(order)
+    checkBound(names, range.from, order !== byKey)
+    checkBound(names, range.to, order !== byKey)
+    // It may be the values of any row, also ones without an order.
+    checkKey(names, range.after)
+    return limited(() => this.scan(order, order === byKey ? boundsOf(range) : indexRange(range)), range.limit)
+  }
+
+  #prefix(order: Order, prefix: Key, text: string | undefined): Iterable<AnyRow> {
+    checkKey(this.#namesOf(order), text === undefined ? prefix : [prefix, text].flat())
+    return limited(() => this.scan(order, { prefix: order === byKey ? prefix : indexBound(prefix), text }))
+  }
+
+  #namesOf(order: Order): FieldNames {
+    const { key, indexes } = this.#layout
+    return order === byKey ? key : indexes[order]!.concat(key)
   }
 
   #orderOf(index: FieldNames): Order {
