@@ -26,7 +26,9 @@ export async function loadEntity(
 ): Promise<{ readonly state: any; readonly offset: number }> {
   const plan = plans.find(entity)
   const key = plan.keyOf(given)
-  const { state, last } = await (local?.cache.read(plan, key, local.offset()) ??
-    new EntityFold(plan, key.tags, plans.catalog, ports).read(key, reader, Infinity, true))
+  const until = local?.offset() ?? Infinity
+  const { state, last } = await (local !== undefined && key.isCacheable
+    ? local.cache.read(plan, key, until)
+    : new EntityFold(plan, key.tags, plans.catalog, ports).read(key, reader, until, local === undefined))
   return { state, offset: last }
 }

@@ -8,6 +8,7 @@
  */
 import { inspect } from 'node:util'
 import { isPlainObject } from '@quorate/base/internal'
+import { unstorableIn } from '../../schema/codecs/storable.ts'
 import { type Copy, type Fields, snapshotOf, watchKey } from './key-reads.ts'
 
 /** `evolve` may compute the name of a field, and each new one loads every state again. With more, all fields count. */
@@ -64,6 +65,12 @@ export class EntityKey {
     this.#copy = watching?.read()
   }
 
+  /** False for an instance of a class. Nothing shows what is read of it, so no state may be cached under its name. */
+  get isCacheable(): boolean {
+    const given = this.#given
+    return typeof given !== 'object' || isPlainObject(given) || Array.isArray(given) || !unstorableIn(given)
+  }
+
   /** Equal for keys that share a state. */
   get name(): string {
     const { version } = this.#used
@@ -102,7 +109,9 @@ export class EntityKey {
     const items = this.#read()[0] as readonly unknown[]
     const array = [...items]
     for (const [index, item] of items.entries())
-      Object.defineProperty(array, index, { get: () => (this.#used.add(String(index)), item) })
+      Object.defineProperty(array, index, {
+        get: () => (this.#used.add(String(index)), assertVisible({ [index]: item }), item),
+      })
     return Object.freeze(array)
   }
 
@@ -113,6 +122,9 @@ export class EntityKey {
       if (typeof field === 'string') this.#used.add(field)
       else this.#used.addAll()
       const copy = this.#read()[0] as object
+      assertVisible(
+        field === undefined ? copy : { [field]: Object.hasOwn(copy, field) && Reflect.get(copy, field) },
+      )
       if (field === undefined && Object.isExtensible(target))
         Object.freeze(Object.assign(Object.setPrototypeOf(target, Object.prototype) as object, copy))
       return field === undefined ? target : copy
@@ -131,4 +143,12 @@ export class EntityKey {
       setPrototypeOf: () => false,
     })
   }
+}
+
+/** @throws TypeError if the name of a key cannot tell one of these fields from another value */
+function assertVisible(fields: object): void {
+  const error = unstorableIn(fields)
+  if (error === undefined) return
+  const remedy = 'keys that differ in it would share a state, so convert it to plain data'
+  throw new TypeError(`evolve has read key.${error.path.join('.')}: ${error.message}; ${remedy}`)
 }

@@ -1,4 +1,5 @@
 import { StoreError } from '../../errors.ts'
+import { notPlain } from '../../schema/codecs/storable.ts'
 import type { EventMetadata } from '../../schema/definition/events.ts'
 import type { EventCatalog } from '../events/event-catalog.ts'
 import type { EntityKey } from './entity-key.ts'
@@ -66,6 +67,8 @@ export class EntityReads {
 
   get(plan: EntityPlan, given: unknown, own: OwnRecords): unknown {
     const key = plan.keyOf(given)
+    // The command starts again after a load, and must then find that state by the name of its key.
+    if (!key.isCacheable) throw new TypeError(`the key of an entity in a command: ${notPlain(given).message}`)
     try {
       const read = this.#readOf(plan, key)
       if (read.length < own.records.length) this.#advance(read, key, own)
