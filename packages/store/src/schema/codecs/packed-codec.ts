@@ -2,6 +2,7 @@ import { isInstance, isPlainObject } from '@quorate/base/internal'
 // Unlike the main entry point, this one loads no native addon.
 import { Packr } from 'msgpackr/pack'
 import { ByteReader, maxDepth, maxElements, UnreadableBytesError } from '../bytes/byte-reader.ts'
+import { ByteWriter } from '../bytes/byte-writer.ts'
 import { immutableDate, immutableMap, immutableSet } from '../bytes/immutable.ts'
 import { ownBuffer, rowBuffer } from '../bytes/row-buffers.ts'
 import { Marked } from '../definition/marked.ts'
@@ -71,6 +72,8 @@ export class TooLargeError extends RangeError {
 
 /** The bytes that the value in `toWire` may still take. It counts no more than msgpackr will write. */
 const packing = { room: Infinity }
+/** Whether the last result of `toWire` has a date or bytes. */
+let hasBuiltIn = false
 
 /** Serializes one storable value outside a row. @throws ValueError */
 export function packValue(value: unknown): Uint8Array {
@@ -128,10 +131,42 @@ export function isAtPacked(from: ByteReader): boolean {
 function pack(value: unknown, depth: number, use: Use): Uint8Array {
   const last = use === 'input' ? undefined : lastInput
   if (last?.unpacked !== undefined && hasWire(value, last.unpacked.wire, depth)) return last.bytes
-  const bytes = packr.pack(toWire(value, depth, use))
+  hasBuiltIn = false
+  const wire = toWire(value, depth, use)
+  const bytes =
+    hasBuiltIn && isExtended() ? packAroundExtensions(new ByteWriter(), wire).written() : packr.pack(wire)
   if (use === 'input' && bytes.length >= rememberedBytes.min && bytes.length <= rememberedBytes.max)
     lastInput = { bytes: Buffer.from(bytes) }
   return bytes
+}
+
+const probe = { wire: [new Date(0), new Uint8Array()], bytes: Buffer.from('92d6ff00000000c400', 'hex') }
+
+/** msgpackr's `addExtension` applies to the whole process, and may be called at any time. */
+function isExtended(): boolean {
+  try {
+    return !probe.bytes.equals(packr.pack(probe.wire))
+  } catch {
+    // Only an extension throws for these.
+    return true
+  }
+}
+
+/** The bytes of `packr.pack` in a process without extensions. */
+function packAroundExtensions(out: ByteWriter, wire: unknown): ByteWriter {
+  if (wire instanceof Uint8Array) out.binary(wire)
+  else if (isInstance(wire, Date)) {
+    const seconds = wire.getTime() / 1000
+    if (seconds >>> 0 !== seconds) out.date(wire)
+    else out.raw(Uint8Array.of(0xd6, 0xff, seconds >>> 24, seconds >>> 16, seconds >>> 8, seconds))
+  } else if (Array.isArray(wire)) {
+    out.array(wire.length)
+    for (const item of wire) packAroundExtensions(out, item)
+  } else if (isInstance(wire, Map)) {
+    out.map(wire.size)
+    for (const item of [...wire].flat()) packAroundExtensions(out, item)
+  } else out.raw(packr.pack(wire))
+  return out
 }
 
 /** Whether {@link toWire} would return `wire`. It recognizes only primitives, dates, arrays and plain objects. */
@@ -172,8 +207,7 @@ function toWire(value: unknown, depth: number, use: Use): unknown {
   }
   if (isPlainObject(value)) {
     if (Symbol.iterator in value) throw new ValueError('an iterator cannot be stored')
-    if (Object.hasOwn(value, '__proto__'))
-      throw inside('__proto__', new ValueError(protoFault))
+    if (Object.hasOwn(value, '__proto__')) throw inside('__proto__', new ValueError(protoFault))
     const wire = new Map<string, unknown>()
     for (const name of Object.keys(value))
       wire.set(wellFormed(name), nestedToWire(value[name], name, depth, use))
@@ -195,11 +229,15 @@ function instanceToWire(value: object, depth: number, use: Use): unknown {
     return [tag.set, ...[...value].map((item, i) => nestedToWire(item, i, depth, use))]
   if (isInstance(value, Map))
     return [tag.map, ...[...value].flat().map((item, i) => nestedToWire(item, i >> 1, depth, use))]
+  // An extension may be for a subclass, so msgpackr gets only the classes that `isExtended` tests.
+  hasBuiltIn = true
   if (value instanceof Uint8Array) {
     take(value.length)
-    return Buffer.isBuffer(value) ? [tag.buffer, value] : value
+    const bytes =
+      value.constructor === Uint8Array ? value : new Uint8Array(value.buffer, value.byteOffset, value.length)
+    return Buffer.isBuffer(value) ? [tag.buffer, bytes] : bytes
   }
-  if (isInstance(value, Date) && !Number.isNaN(value.getTime())) return value
+  if (isInstance(value, Date) && !Number.isNaN(value.getTime())) return new Date(value.getTime())
   if (value instanceof Marked && use === 'input')
     return [tag[value.kind], toWire(value.value, depth + 1, use)]
   throw cannotStore(value)
