@@ -50,7 +50,6 @@ export function nodeCommands<D extends Definition>(
       catalog: engine.events,
       history,
       state: () => replica.history,
-      hasAuthorization: options.authorization !== undefined,
     }),
     time,
     timeoutMs,

@@ -1,5 +1,4 @@
 import { raceSignal } from '@quorate/base/internal'
-import { anonymous } from '@quorate/transport/internal'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
@@ -16,7 +15,7 @@ import { erasuresIn, type ReadPage } from '../../client/events/erasures.ts'
 import type { EventReader } from '../../client/events/event-reader.ts'
 import { conditionFailed } from '../../client/calls/node-errors.ts'
 import { assertAfterKept } from '../../node/leader/erased-after.ts'
-import { type CallHashes, firstResult, hashesOf, principalOfNodes } from '../../node/leader/receipts.ts'
+import { type CallHashes, firstResult, hashesOf, principalsOfNodes } from '../../node/leader/receipts.ts'
 import { laterEvents, laterReceipt, type Viewed } from './transaction-view.ts'
 
 /** Dependencies of a {@link TransactionHistory}. */
@@ -30,7 +29,6 @@ export interface TransactionHistoryOptions {
     untilOn(signal: AbortSignal): Promise<void>
   }
   readonly state: () => HistoryState | undefined
-  readonly hasAuthorization: boolean
 }
 
 /**
@@ -49,14 +47,10 @@ export class TransactionHistory {
     return this.#options.history.untilOn(signal)
   }
 
-  /**
-   * The hashes under which a key is looked up and stored: that of `execute`, and the anonymous one, which is the only one that
-   * `within` has stored in release 0.9. Without the second, a retry would execute again across an upgrade.
-   */
+  /** The hashes under which a key is looked up and stored. Release 0.13 stored the anonymous one also with an authorization. */
   hashesOf(command: string, input: Uint8Array, { idempotencyKey }: Call): CallHashes[] | undefined {
     if (idempotencyKey === undefined) return undefined
-    const principals = new Set([principalOfNodes(this.#options.hasAuthorization), anonymous])
-    return Array.from(principals, (principal) => hashesOf([principal, command, idempotencyKey], input))
+    return principalsOfNodes(false).map((principal) => hashesOf([principal, command, idempotencyKey], input))
   }
 
   /** The result of an earlier call with the same key. @throws STORE_IDEMPOTENCY_MISMATCH, STORE_INDEX_FAILED */
@@ -69,9 +63,7 @@ export class TransactionHistory {
     return this.#withIndex(signal, (index) => {
       const receipt: EventIndex['receipt'] = (key, since) =>
         laterReceipt(view, key) ?? index.receipt(key, since)
-      let result: Uint8Array | undefined
-      for (const each of hashes) result ??= firstResult({ receipt }, each, now)
-      return result
+      return firstResult({ receipt }, hashes, now)
     })
   }
 

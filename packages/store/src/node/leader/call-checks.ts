@@ -11,7 +11,14 @@ import type { ExecutedBatch } from './executed-batch.ts'
 import { LeaderEntities, type LeaderEntitiesOptions } from './leader-entities.ts'
 import { PassingMap } from './passing-map.ts'
 import { CheckedOptions, type PendingCommand } from './pending-command.ts'
-import { assertKeepable, firstResult, hashBytes, hashesOf, principalOfNodes, receiptsOf } from './receipts.ts'
+import {
+  assertKeepable,
+  firstResult,
+  hashBytes,
+  hashesOf,
+  principalsOfNodes,
+  receiptsOf,
+} from './receipts.ts'
 import { UncommittedEvent, UncommittedEvents } from './uncommitted-events.ts'
 import type { WrittenEvent } from '../../state-machine/events/event-catalog.ts'
 
@@ -77,7 +84,7 @@ export class CallChecks {
     const { condition, idempotencyKey, erase } = options
     const checked = (pending.checked ??= this.#begin(pending))
     if (checked.isAdmitted || (condition ?? idempotencyKey ?? erase) === undefined) return undefined
-    const key = checked.hashes?.name
+    const key = checked.hashes?.[0]?.name
     const first = key === undefined ? undefined : this.#running.get(key)
     if (first !== pending && first?.isOver === false) return first.reply
     const index = indexer.isCurrent ? indexer.index : undefined
@@ -107,7 +114,7 @@ export class CallChecks {
 
   /** The call has its reply. */
   ended(pending: PendingCommand): void {
-    const key = pending.checked?.hashes?.name
+    const key = pending.checked?.hashes?.[0]?.name
     if (key !== undefined && this.#running.get(key) === pending) this.#running.delete(key)
   }
 
@@ -142,8 +149,9 @@ export class CallChecks {
     if (bytes === undefined && hashes === undefined) return false
     batch.history ??= { metadata: [], receipts: [] }
     if (bytes !== undefined) batch.history.metadata.push({ after, until: state.offset, bytes })
-    if (hashes !== undefined) batch.history.receipts.push(...receiptsOf(hashes, answer))
-    batch.answerBytes += (bytes?.length ?? 0) + (hashes === undefined ? 0 : answer.length + 4 * hashBytes)
+    if (hashes !== undefined)
+      batch.history.receipts.push(...hashes.flatMap((each) => receiptsOf(each, answer)))
+    batch.answerBytes += (bytes?.length ?? 0) + (hashes?.length ?? 0) * (answer.length + 4 * hashBytes)
     return hashes !== undefined
   }
 
@@ -163,9 +171,11 @@ export class CallChecks {
   #begin({ request: { command, input, onBehalfOf, options } }: PendingCommand): CheckedOptions {
     const { clock, waitMs, hasAuthorization } = this.#options
     const { isFromNode, idempotencyKey, condition, erase } = options as Call
-    const principal = isFromNode ? principalOfNodes(hasAuthorization) : (onBehalfOf?.principal ?? anonymous)
+    const principals = isFromNode ? principalsOfNodes(hasAuthorization) : [onBehalfOf?.principal ?? anonymous]
     const hashes =
-      idempotencyKey === undefined ? undefined : hashesOf([principal, command, idempotencyKey], input, erase)
+      idempotencyKey === undefined
+        ? undefined
+        : principals.map((principal) => hashesOf([principal, command, idempotencyKey], input, erase))
     return new CheckedOptions(clock.now() + waitMs, condition?.after ?? 0, hashes)
   }
 }

@@ -35,11 +35,11 @@ export class CheckedOptions {
   erasuresAfter?: number
   /** Why the comparison of tags that it waited for has failed. */
   failure?: Error
-  /** The hashes for its receipt, if it has an idempotency key. */
-  readonly hashes: CallHashes | undefined
+  /** The hashes for its receipts, if it has an idempotency key. */
+  readonly hashes: readonly CallHashes[] | undefined
   isAdmitted = false
 
-  constructor(dueMs: number, after: number, hashes: CallHashes | undefined) {
+  constructor(dueMs: number, after: number, hashes: readonly CallHashes[] | undefined) {
     this.dueMs = dueMs
     this.after = after
     this.hashes = hashes

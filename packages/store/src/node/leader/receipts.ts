@@ -44,9 +44,12 @@ export function assertKeepable(command: string, call: Call | undefined, { again,
   }
 }
 
-/** The principal of the calls that nodes make themselves. Without an authorization, any caller may name any principal. */
-export function principalOfNodes(hasAuthorization: boolean): string | null {
-  return hasAuthorization ? null : anonymous
+/**
+ * The principals under which a node's own call is stored and looked up. Without an authorization, any caller may name any principal,
+ * and null keeps the key valid when a deployment adds or removes one.
+ */
+export function principalsOfNodes(hasAuthorization: boolean): (string | null)[] {
+  return hasAuthorization ? [null] : [anonymous, null]
 }
 
 /** @param name - the principal, the command and the idempotency key @param erase - counts as a part of the input */
@@ -80,12 +83,22 @@ export function receiptsOf({ key, input, sorted }: CallHashes, answer: Uint8Arra
 /** The result of an earlier call with the same idempotency key. @throws STORE_IDEMPOTENCY_MISMATCH, STORE_RESULT_PURGED */
 export function firstResult(
   index: Pick<EventIndex, 'receipt'>,
-  hashes: CallHashes | undefined,
+  hashes: readonly CallHashes[] | undefined,
   now: number,
 ): Uint8Array | undefined {
-  const receipt = hashes && index.receipt(hashes.key, now - receiptLifetimeMs)
-  if (hashes === undefined || receipt === undefined || now - receipt.timeMs > receiptLifetimeMs)
-    return undefined
+  return hashes?.reduce<Uint8Array | undefined>(
+    (found, each) => found ?? resultOf(index, each, now),
+    undefined,
+  )
+}
+
+function resultOf(
+  index: Pick<EventIndex, 'receipt'>,
+  hashes: CallHashes,
+  now: number,
+): Uint8Array | undefined {
+  const receipt = index.receipt(hashes.key, now - receiptLifetimeMs)
+  if (receipt === undefined || now - receipt.timeMs > receiptLifetimeMs) return undefined
   if (receipt.input.length === 0) throw resultPurged()
   if (!hashes.input.equals(receipt.input)) {
     // One with another time is left from an expired use of the key.

@@ -77,7 +77,7 @@ t.test('receipts keep the hashes of release 0.4', async (t) => {
   const index = {
     receipt: (key: Uint8Array) => (old.key.equals(key) ? { ...old, timeMs: 0, offset: 1 } : undefined),
   }
-  t.same(firstResult(index, hashes, 0), old.answer)
+  t.same(firstResult(index, [hashes], 0), old.answer)
 })
 
 const yearMs = 365 * 86_400_000
