@@ -122,7 +122,7 @@ export class RequestHandler {
     const found = this.#builtIn.get(request.command)
     // The name of a read is unknown here. Its rights do not cover the options of a command, such as a condition.
     const builtIn = found?.runsOn === 'leader' ? found : undefined
-    const refusal = this.#guard?.refusal(request, asker, builtIn)
+    const refusal = this.#guard?.commandRefusal(request, asker, builtIn)
     // A number is never refused. Its caller sends the whole command, and gets the refusal for that.
     if (refusal !== undefined && given.isRestored) return recipient.resolve(notLeader)
     if (refusal !== undefined) return recipient.resolve(this.#unlessCommitted(request, refusal))

@@ -69,3 +69,32 @@ t.test('a forbidden command stays denied if it is repeated before its slow denia
   await t.rejects(clock.settle(client.execute.put({ id: 0, text: '' })), { code: 'STORE_NOT_AUTHORIZED' })
   t.ok(attempts > 1)
 })
+
+t.test('an error of commandNeeds for a retry does not fail a first attempt that is delayed', async (t) => {
+  let asked = 0
+  const commandNeeds = ({ command }: Any) => {
+    if (command === 'put' && ++asked === 1) throw new Error('the rules are unavailable')
+    return []
+  }
+  const site = await threeVoters(t, {}, { authorization: { commandNeeds, isAllowed: () => true } })
+  const { clock, network, nodes } = site
+  const inner = network.transport('client')
+  let attempts = 0
+  const connect = async (address: string, options: Any) => {
+    const connection = await inner.connect(address, options)
+    const request = connection.request.bind(connection)
+    connection.request = async (frame, given) => {
+      if (!Buffer.concat([frame].flat()).includes('put') || ++attempts > 1) return request(frame, given)
+      const held = Buffer.concat([frame].flat())
+      await sleep(clock, 1_500)
+      return request(held)
+    }
+    return connection
+  }
+  const { client } = site.connect(['n1'], { transport: { listen() {}, connect } })
+  await clock.settle(client.execute.count({}))
+  const outcome = await clock.settle(client.execute.put({ id: 10, text: '' }).then(() => 'done', errorCode))
+  await clock.advance(2_000)
+  t.equal(nodes[1].image.notes.size, 11)
+  t.match(outcome, /^(done|STORE_OUTCOME_UNKNOWN)$/)
+})

@@ -55,6 +55,14 @@ export class CommandGuard {
     }
   }
 
+  /** The same for a command. If a rule throws, any code but a denial's would tell the caller that its earlier attempts have failed too. */
+  commandRefusal(request: CommandRequest, asker: Asker | undefined, kind?: Guarded): Reply | undefined {
+    const reply = this.refusal(request, asker, kind)
+    return reply?.kind === 'failed' && !reply.code.startsWith('STORE_INPUT_')
+      ? { ...reply, code: 'STORE_NOT_AUTHORIZED' }
+      : reply
+  }
+
   /** `reply` as its caller may see it. The other row of a unique violation may be another tenant's. */
   redacted(reply: Reply, request: CommandRequest, asker: Asker | undefined): Reply {
     if (
