@@ -19,9 +19,6 @@ import { recordedPath } from './recordings.ts'
 
 type Ledger = Store<typeof ledger>
 
-/** The projection cannot declare a version: that would make the recorded checkpoints obsolete. */
-const unversioned = 'STORE_VERSION_UNDECLARED'
-
 const owner = (name: string) => ({ name, born: new Date(500_000_000_000) })
 
 /** The calls that have an idempotency key. Their results are text, a refusal, nothing, and an object with a set and a map. */
@@ -112,7 +109,7 @@ async function appendTo(store: Ledger, last: { offset: number }) {
 }
 
 export async function readHistory(options: StoreOptions) {
-  using seen = observed(unversioned)
+  using seen = observed()
   await using store = await openStore(ledger, { ...options, ...onDay(3), ...seen.options })
   await store.barrier()
   const events = await eventsOf(store)
@@ -171,7 +168,7 @@ export const continuedIndex: Fixture = {
   },
   async read(path) {
     assert.ok(existsSync(join(path, 'event-index', 'CURRENT')))
-    using seen = observed(unversioned)
+    using seen = observed()
     await using store = await openStore(ledger, { path, ...onDay(3), ...seen.options })
     await store.barrier()
     const { rows, writes } = await project(store)

@@ -82,5 +82,7 @@ export function balances(onEvent: () => void) {
         tx.totals.set(add(tx.totals, data.to, data.cents))
       },
     },
+    // The recorded checkpoints have no version, and this one resumes from them.
+    { version: 0 },
   )
 }

@@ -1,6 +1,4 @@
 import { hash } from 'node:crypto'
-import type { Logger } from '@quorate/base'
-import { StoreError } from '../../errors.ts'
 import type { Query } from '../../protocol/history/query.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import type { Uses } from '../../schema/definition/parts.ts'
@@ -43,21 +41,6 @@ export function checkpointNameOf({
     fingerprint: hash('sha256', JSON.stringify(parts)),
     events: hash('sha256', JSON.stringify(events)),
   }
-}
-
-/** Warns of a projection without `version`: the text of a handler does not show every change. @throws STORE_DEFINITION_INVALID */
-export function checkVersion(projection: Projection<Uses>, logger: Logger): void {
-  const { name, options } = projection
-  if (![undefined, 'text', 'version'].includes(options.rebuildOn))
-    throw new StoreError(
-      'STORE_DEFINITION_INVALID',
-      `projection ${name}: rebuildOn must be 'text' or 'version'`,
-    )
-  if (options.version === undefined)
-    logger.warn(
-      { code: 'STORE_VERSION_UNDECLARED', projection: name },
-      `the projection ${name} has no version, so a change in what its handlers call keeps its old rows; declare version, and raise it with every change`,
-    )
 }
 
 function handlersOf({ handlers }: Projection<Uses>): ((...args: never[]) => unknown)[] {

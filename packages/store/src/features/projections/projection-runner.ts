@@ -10,7 +10,7 @@ import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { Taggers } from '../../state-machine/events/taggers.ts'
 import { skipsUnknownOf } from '../../client/events/event-decoder.ts'
 import type { EventReader } from '../../client/events/event-reader.ts'
-import { checkpointNameOf, checkVersion } from './checkpoint-name.ts'
+import { checkpointNameOf } from './checkpoint-name.ts'
 import {
   type Checkpoint,
   type CheckpointName,
@@ -60,6 +60,8 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   readonly #parts: ProjectionBuilderOptions
   readonly #machine: ProjectionMachine
   readonly #nameCode: () => CheckpointName
+  /** The text of a handler does not show a change in what it calls, so only a `version` vouches for a checkpoint. */
+  readonly #resumes: boolean
   #storage: ProjectionStorage
   /** Aborts when the projection starts over, or stops. */
   #build = new AbortController()
@@ -100,7 +102,12 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       skipsUnknown: skipsUnknownOf(given, `projection ${name}`),
       marksCommandEnds: true,
     }
-    checkVersion(projection, options.logger)
+    if (![undefined, 'text', 'version'].includes(given.rebuildOn))
+      throw new StoreError(
+        'STORE_DEFINITION_INVALID',
+        `projection ${name}: rebuildOn must be 'text' or 'version'`,
+      )
+    this.#resumes = given.version !== undefined
     this.#machine = new ProjectionMachine(projection)
     const { engine } = this.#machine
     const code = { projection, outline: engine.outline, query, after, catalog, taggers: options.taggers }
@@ -238,7 +245,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     await indexer?.until(() => indexer.index !== undefined, this.#stop.signal)
     // The node has checked its taggers by now.
     this.#storage = await this.#openStorage()
-    const loaded = await this.#lastCheckpoint()
+    const loaded = this.#resumes ? await this.#lastCheckpoint() : undefined
     this.#isLoaded = true
     this.#startAt(loaded)
   }

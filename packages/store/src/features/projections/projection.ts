@@ -9,7 +9,7 @@ export interface ProjectionOptions {
   /**
    * Change it to have the projection built again. A change of its tables or of the text of its handlers has that effect too, but
    * one of the functions that they call does not.
-   * @default 0
+   * @default none: it is built again at every start
    */
   readonly version?: number | string
   /**
