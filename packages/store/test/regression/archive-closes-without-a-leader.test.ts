@@ -104,3 +104,19 @@ t.test('a removed leader leaves the first base to the successor that is being el
     [],
   )
 })
+
+t.test(
+  'the followers send the writes of a leader that is lost, if they close before an election',
+  async (t) => {
+    const network = memoryNetwork()
+    const peers = { 1: 'node-1', 2: 'node-2', 3: 'node-3' }
+    const { node, close, outcome } = await withUnsentRow(t, (id) => ({
+      peers,
+      transport: network.transport(`node-${id}`),
+    }))
+    await Promise.all([1, 2].map((id) => node(id).barrier()))
+    for (const id of [1, 2]) network.block('node-3', `node-${id}`)
+    await close([1, 2], 0)
+    t.same(await outcome(), { rows: 2, warnings: [] })
+  },
+)

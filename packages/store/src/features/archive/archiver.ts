@@ -19,7 +19,7 @@ import { ArchiveObjects, type ArchiveObjectsOptions } from './objects.ts'
 import { rivalsAt } from './read/fork-detector.ts'
 import { Backlog } from './write/backlog.ts'
 import { ChunkWriter } from './write/chunk-writer.ts'
-import { FormerLeader } from './write/former-leader.ts'
+import { ClosingFollower } from './write/closing-follower.ts'
 import { describeFork } from './write/leave.ts'
 import { policyOf, type WriterPorts } from './write/ports.ts'
 import { Upkeep } from './write/upkeep.ts'
@@ -64,7 +64,7 @@ export class Archiver implements NodeArchiver {
   readonly #objects: ArchiveObjects
   readonly #unsent: Lag
   readonly #unbased: Lag
-  readonly #formerLeader = new FormerLeader()
+  readonly #follower = new ClosingFollower()
   #chunkRetry: Retry | undefined
   #writers: { readonly chunks: ChunkWriter; readonly upkeep: Upkeep } | undefined
   #ports: WriterPorts | undefined
@@ -167,7 +167,7 @@ export class Archiver implements NodeArchiver {
   leadership(isOwn: boolean, hasLeader: boolean): void {
     this.#leads = isOwn
     this.#hasLeader = hasLeader
-    this.#formerLeader.leadership(isOwn, hasLeader, this.#backlog.last.offset)
+    this.#follower.leadership(hasLeader)
     this.#ownsHead = false
   }
 
@@ -176,7 +176,7 @@ export class Archiver implements NodeArchiver {
       if (this.#ports === undefined) return
       if (this.#leads) await this.#drainAsLeader(this.#ports)
       // It may also have resigned meanwhile.
-      if (!this.#leads) await this.#formerLeader.drain(this.#ports, this.#writers?.chunks, this.#hasMoved)
+      if (!this.#leads) await this.#follower.drain(this.#ports, this.#writers?.chunks, this.#hasMoved)
     }))
   }
 

@@ -6,26 +6,21 @@ import type { WriterPorts } from './ports.ts'
 const successorMs = 1_000
 
 /**
- * The writes that this node has made as the leader, if it no longer leads when it closes. A leader whose voters close first has
- * resigned by then, and has no successor that archives them.
+ * The unarchived writes of a node that does not lead when it closes. If the leader has crashed or resigned, and the voters close
+ * before an election, no other node archives them.
  */
-export class FormerLeader {
+export class ClosingFollower {
   #hasLeader = false
   #onNoLeader: (() => void) | undefined
-  /** The last offset that this node may have written as the leader. It is Infinity until the node knows of a successor. */
-  #ledUntil = 0
 
-  /** @param offset - of the last write that this node has applied */
-  leadership(isOwn: boolean, hasLeader: boolean, offset: number): void {
+  leadership(hasLeader: boolean): void {
     this.#hasLeader = hasLeader
-    if (isOwn) this.#ledUntil = Infinity
-    else if (hasLeader) this.#ledUntil = Math.min(this.#ledUntil, offset)
-    else this.#onNoLeader?.()
+    if (!hasLeader) this.#onNoLeader?.()
   }
 
   /** Sends those writes, or leaves them to a successor. @throws if it can do neither */
   async drain(ports: WriterPorts, known: ChunkWriter | undefined, hasMoved: boolean): Promise<void> {
-    const offset = Math.min(this.#ledUntil, ports.backlog.last.offset)
+    const { offset } = ports.backlog.last
     if (offset <= (known?.restorable ?? 0)) return
     if (this.#hasLeader && (await this.#hasSuccessor(ports))) return
     try {
