@@ -13,7 +13,7 @@ import {
   openStore,
   restoreStore,
   type Store,
-  type StoreError,
+  StoreError,
   type StoreOptions,
 } from '@quorate/store'
 import { until } from '@quorate/testkit'
@@ -339,14 +339,14 @@ export const archiveJump: Fixture = {
     const access = plain(path)
     const lineages = await describeArchive(access)
     const [first, second] = lineages.map(({ id }) => ({ ...access, lineage: id }))
-    const warnings: unknown[] = []
-    const logger = { ...silentLogger, warn: ({ code }: { code?: string }) => void warnings.push(code) }
-    await using store = await restoreStore(shop, first!, {
-      path: join(path, 'first'),
-      ...onDay(readingDay),
-      logger,
-    })
-    assert.deepEqual(warnings, ['STORE_ARCHIVE_GAP'])
+    const target = { path: join(path, 'first'), ...onDay(readingDay) }
+    const refusal = await restoreStore(shop, first!, target).catch((error: unknown) => error)
+    assert.ok(refusal instanceof StoreError && refusal.code === 'STORE_ARCHIVE_GAP')
+    await using store = await restoreStore(
+      shop,
+      { ...first!, until: refusal.details['offset'] as number },
+      target,
+    )
     const contents = {
       lineages,
       first: await contentsOf(store),

@@ -49,7 +49,8 @@ const storeAdvice: Readonly<Record<string, string>> = {
   LOG_LOCKED: 'Stop the node first',
   LOG_NOT_FOUND: 'Check the path',
   STORE_ARCHIVE_ERASURES: 'Pass --erasures repeat, or --erasures undo, or --undo-erasure for each to undo',
-  STORE_ARCHIVE_GAP: 'Choose another --until; quorate store archive lists the times',
+  STORE_ARCHIVE_GAP:
+    'Choose another --until, or the offset that the message names; quorate store archive lists the times',
   STORE_ARCHIVE_LINEAGES: 'Pass --lineage; quorate store archive lists them',
   STORE_ARCHIVE_TIME_AMBIGUOUS: 'Pass an offset as --until; quorate events shows the offsets',
   STORE_ARCHIVE_UNREADABLE: 'Check ARCHIVE_KEY',

@@ -63,10 +63,15 @@ export async function endLineage(
   return { shared, time, warning, restored }
 }
 
+const refusalOf = ({ code, ...jump }: { readonly code: string }, offset: number) => ({
+  code,
+  message: /pass that offset as `until`/,
+  details: { ...jump, offset },
+})
+
 export async function checkUnarchivedWrites(t: Test, backend: JumpingBackend) {
   const { shared, time, warning, restored } = await endLineage(t, backend, ['own'])
-  t.same(await restored({ until: time }), ['shared', warning])
-  t.same(await restored({}), ['shared', warning])
+  for (const source of [{ until: time }, {}]) await t.rejects(restored(source), refusalOf(warning, shared))
   t.same(await restored({ until: shared }), ['shared'])
   t.same(await restored({ lineage: warning.heir }), ['later,own,shared'])
 }
@@ -74,7 +79,7 @@ export async function checkUnarchivedWrites(t: Test, backend: JumpingBackend) {
 export async function checkUnrecordedFork(t: Test, backend: JumpingBackend) {
   const { shared, time, warning, restored } = await endLineage(t, backend, ['own'], ['copy 1', 'copy 2'])
   t.same(await restored({ until: warning.reached }), ['copy 1,shared', warning])
-  t.same(await restored({ until: time }), ['copy 1,copy 2,shared', warning])
+  await t.rejects(restored({ until: time }), refusalOf(warning, warning.reached + 1))
   t.same(await restored({ until: shared }), ['shared'])
   t.same(
     await restored({ until: warning.reached + 1 }),

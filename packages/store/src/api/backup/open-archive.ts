@@ -31,6 +31,7 @@ import { openBackup, type RestoreSource, type RestoreSourceOptions } from './res
 type Options = RestoreSourceOptions & Pick<ValidOptions, 'clock' | 'random' | 'logger'>
 
 const maxListedErasures = 10_000
+const headLost = "the archive's head is missing or damaged, so its last writes may be ones that a rollback has undone"
 
 const replayFailures: ReadonlySet<string | undefined> = new Set([
   'STORE_SNAPSHOT_INVALID',
@@ -87,6 +88,15 @@ export async function openArchive<D extends Definition>(
     try {
       await using spool = new Spool(scratchPlace(), logger)
       const route = await findRoute(objects, base, destination, spool, onRead)
+      const point = { lineage: lineage.id, offset: route.point.offset, timeMs: route.point.timeMs }
+      const [doubt] = lineage.head === undefined ? [{ message: headLost }] : route.warnings
+      if (doubt !== undefined && until.offset === undefined) {
+        // The damage to a newer base is not the reason.
+        damage = undefined
+        const { message, ...jump } = doubt
+        const remedy = `To restore offset ${point.offset} of the lineage ${lineage.id} regardless, pass that offset as \`until\``
+        throw new StoreError('STORE_ARCHIVE_GAP', `${message}. ${remedy}`, { ...point, ...jump })
+      }
       const later = (): Promise<LaterErasures> =>
         LaterErasures.read(reading, archive.lineages, lineage, route.point.offset).catch(
           explainUnknownErasures(route),
@@ -98,7 +108,6 @@ export async function openArchive<D extends Definition>(
         { base, route, erasures, acceptOtherHash, progress },
         options,
       )
-      const point = { lineage: lineage.id, offset: route.point.offset, timeMs: route.point.timeMs }
       if (route.unlinkedAt !== undefined)
         logger.warn(
           { code: 'STORE_ARCHIVE_GAP', ...point, after: route.unlinkedAt },

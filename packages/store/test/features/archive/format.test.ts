@@ -11,7 +11,6 @@ import { unseal } from '../../../src/features/archive/format/envelope.ts'
 import { describeArchive, directoryBucket, restoreStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { linesOf, people } from '../../support/people.ts'
-import { captureWarnings } from '../../support/warnings.ts'
 
 // A base has the first note. Chunks have a payment, a second note, and the erasure of ann.
 const fixture = join(import.meta.dirname, '../../fixtures/archive-1')
@@ -84,15 +83,15 @@ t.test('the spans of layout 3 show a fork that a gap hides', async (t) => {
 // The first lineage ends at offset 2. The store has then written offset 3, and has been advanced and backed up.
 t.test('an exit of layout 4 and a snapshot have the offset before a jump', async (t) => {
   const root = t.testdir()
-  const warnings = captureWarnings(t)
   const bucket = directoryBucket(join(fixture, '../archive-4/bucket'))
   const [exit] = await Array.fromAsync(bucket.list('exits/'))
-  await using _ = await restoreStore(
-    people,
-    { bucket, lineage: exit!.split('/')[1]! },
-    { path: join(root, 'archive') },
+  await t.rejects(
+    restoreStore(people, { bucket, lineage: exit!.split('/')[1]! }, { path: join(root, 'archive') }),
+    {
+      code: 'STORE_ARCHIVE_GAP',
+      message: /ends at offset 2, but .* reached offset 3/,
+    },
   )
-  t.match(warnings, [{ code: 'STORE_ARCHIVE_GAP', message: /ends at offset 2, but .* reached offset 3/ }])
   const backup = join(fixture, '../archive-4/advanced.backup')
   await using store: Any = await restoreStore(people, backup, { path: join(root, 'backup') })
   t.equal(store.replicated().sessions.restoredFrom, 3)

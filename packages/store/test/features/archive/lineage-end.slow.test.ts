@@ -57,11 +57,11 @@ for (const [jump, backend] of Object.entries({
   'two jumps': advancedTwice,
   'the restore of a backup': fromBackup,
 }))
-  t.test(`a restore warns of the writes that were not archived before ${jump}`, (t) =>
+  t.test(`a restore needs an offset to omit the writes that were not archived before ${jump}`, (t) =>
     checkUnarchivedWrites(t, backend),
   )
 
-t.test('a restore warns of a fork that a jump has kept from being recorded', (t) =>
+t.test('a restore by time refuses a fork that a jump has kept from being recorded', (t) =>
   checkUnrecordedFork(t, advanced),
 )
 

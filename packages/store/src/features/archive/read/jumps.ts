@@ -1,7 +1,7 @@
 /*
  * A recovery, a failover or a restore makes the offsets of a store jump, and the store then begins a new lineage, its *heir*. The writes
  * that it had not archived never reach the old lineage, and a fork that it had not noticed is never recorded there. Only `reached` in its
- * exit shows either. A restore warns and continues, because the point may still be the one that the caller wants.
+ * exit shows either. A restore then continues only if the caller has named the offset, which may still be the point that it wants.
  */
 import type { BatchPoint } from '../../../protocol/ancestry.ts'
 import type { Manifest, Point } from '../format/documents.ts'
