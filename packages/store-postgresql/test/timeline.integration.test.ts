@@ -1,4 +1,4 @@
-import { openStore, command, event, type Store } from '@quorate/store'
+import { openStore, command, event, type Store, value } from '@quorate/store'
 import { startProxy, until } from '@quorate/testkit'
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
@@ -37,6 +37,7 @@ async function setUp(t: Test) {
   const logger = recordingLogger()
   return {
     pool,
+    logger,
     advances: () => logger.lines.filter((line) => line.includes('Offsets jump')).length,
     open: (more = {}) =>
       openStore(ledger, {
@@ -112,4 +113,29 @@ for (const way of ['execute', 'within'] as const)
     }
     await t.rejects(centsAfter(store, 4), lost)
     t.same([await centsAfter(store, 0), advances()], [[1, 2, 3, 40], 1])
+  })
+
+for (const replicated of [0, 3])
+  t.test(`no fencing token repeats if the promoted standby has ${replicated} writes`, { skip }, async (t) => {
+    const { pool, advances, stopStandby, stopPrimary, promote, logger } = await setUp(t)
+    const holder = value(1, z.int(), 0)
+    const take = command({ holder }, {}, (tx, _, { offset }) => (tx.holder.set(offset), offset))
+    const open = () =>
+      openStore({ holder, take }, { log: postgresql({ pool, name: 'a' }), commandTimeoutMs: 30_000, logger })
+    const before = await open()
+    await before.barrier()
+    const tokens: number[] = []
+    for (let count = 0; count < replicated + 3; count++) {
+      if (count === replicated) await stopStandby()
+      tokens.push(await before.execute.take({}))
+    }
+    await stopPrimary()
+    await promote()
+    t.match(await before.failed, { code: 'STORE_HISTORY_REPLACED' })
+    await before.close()
+    await using after = await open()
+    await after.barrier()
+    t.equal(after.image.holder, tokens[replicated - 1] ?? 0, 'the standby lacked the last three')
+    t.ok((await after.execute.take({})) > Math.max(...tokens))
+    t.equal(advances(), 1)
   })

@@ -7,15 +7,16 @@ import type { Follower, Ordering } from '../../protocol/ordering.ts'
 import { writeAdvanced } from './write-advanced.ts'
 
 /**
- * Gives the follower of `node` a `RollbackGuard`. The evidence is an index that ends at a batch which the log lacks. Only a
- * store with permanent history is advanced, because that makes `history()` and `changes` start over.
+ * Gives the follower of `node` a `RollbackGuard`. The evidence is an index that ends at a batch which the log lacks.
  *
  * @param indexed - reads the last point of the stored index
+ * @param isTarget - the node is opened to be replaced by a copy
  */
 export function guardRollback(
   follower: Follower,
   node: StoreNode<any>,
   indexed: () => Promise<IndexedPoint | undefined>,
+  isTarget: boolean,
 ): Follower {
   const { ordering, clock, random, logger } = node.parts
   /** The last offset in the index, if the log lacks it. */
@@ -35,7 +36,9 @@ export function guardRollback(
 
   async function advance(): Promise<void> {
     const before = node.replicated()
-    if (before.history?.phase !== 'complete' || before.last.id === finalBatch) return
+    // The jump would end an import of the history, and fill the target of a restore or a move.
+    const isUnfinished = (before.history?.phase ?? 'complete') !== 'complete' || node.isPartlyRestored
+    if (isUnfinished || (isTarget && before.state.offset === 0) || before.last.id === finalBatch) return
     // This definition writes the image again.
     new SchemaGuard(node.parts, () => before).verify()
     const target = {
