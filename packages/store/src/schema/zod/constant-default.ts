@@ -22,7 +22,7 @@ export function isConstantDefault(make: () => unknown): boolean {
   return true
 }
 
-/** `Date` is replaced only for the duration of one synchronous call, and behaves as usual meanwhile. */
+/** `Date` and `Temporal.Now` are replaced only for the duration of one synchronous call, and behave as usual meanwhile. */
 function watchingClock(make: () => unknown): { readonly value: unknown; readonly readsClock: boolean } {
   const original = Date
   let readsClock = false
@@ -40,10 +40,19 @@ function watchingClock(make: () => unknown): { readonly value: unknown; readonly
       return Reflect.get(target, name) as unknown
     },
   })
+  // Some browsers lack Temporal.
+  const temporal = (Reflect.get(globalThis, 'Temporal') ?? { Now: {} }) as { Now: object }
+  const { Now } = temporal
+  const get = (target: object, name: PropertyKey): unknown => (
+    (readsClock ||= name !== 'timeZoneId'),
+    Reflect.get(target, name)
+  )
+  Reflect.set(temporal, 'Now', new Proxy(Now, { get }))
   Reflect.set(globalThis, 'Date', watched)
   try {
     return { value: make(), readsClock }
   } finally {
     Reflect.set(globalThis, 'Date', original)
+    Reflect.set(temporal, 'Now', Now)
   }
 }
