@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { checkedOptions, integer, matching, onlyFields, text, withDefault } from '@quorate/base'
 import { topicNameFault } from '@quorate/controller/internal'
-import { strictSchema } from '@quorate/store/internal'
+import { assertCurrentZod, strictSchema } from '@quorate/store/internal'
 import { z } from 'zod'
 import { maxNameLength } from '../protocol/command-apis.ts'
 import { withOwnDefaults } from './defaults.ts'
@@ -232,6 +232,11 @@ function procedure<Kind extends 'command' | 'query', Input, Result>(
   if (!isSchema(fields) && !(isObject(fields) && Object.values(fields).every(isSchema)))
     throw invalid('the second argument must be an object of schemas of zod 4, or a z.object')
   if (typeof run !== 'function') throw invalid('the third argument must be a function')
+  try {
+    for (const schema of isSchema(fields) ? [fields] : Object.values(fields)) assertCurrentZod(schema)
+  } catch (cause) {
+    throw invalid(`a schema is not supported: ${(cause as Error).message}`)
+  }
   // An older leader must refuse a new field, and not drop it.
   const strict = strictSchema(isSchema(fields) ? fields : z.object(fields))
   const input = withOwnDefaults(strict) as z.ZodType<unknown, Input>

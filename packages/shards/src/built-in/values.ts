@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { errorMessage, isInstance } from '@quorate/base/internal'
 import {
+  assertCurrentZod,
   defOf,
   eachNested,
   isConversion,
@@ -36,7 +37,7 @@ export function checkValueSchema(table: string, root: Schema): void {
     packValue(defaultOf(schema))
   }
   try {
-    for (const visit of [check, checkDefault]) {
+    for (const visit of [assertCurrentZod, check, checkDefault]) {
       visit(root)
       eachNested(root, visit)
     }

@@ -185,3 +185,25 @@ t.test('an asynchronous refinement is an error, and no unhandled rejection', asy
     invalid,
   )
 })
+
+for (const [name, [around, wrap]] of Object.entries(containers))
+  t.test(`an instance in ${name} is refused, and not flattened`, async (t) => {
+    const duration = Temporal.Duration.from('PT1H30M')
+    const schema = around(z.object({ hours: z.int() }))
+    const message = name === 'union' ? /Invalid input/ : /expected an object, not Duration; spread/
+    t.throws(() => reread(schema, wrap(duration)), { ...invalid, message })
+    t.same(reread(schema, wrap(Object.assign(Object.create(null), { hours: 1 }))), wrap({ hours: 1 }))
+    const loose = around(z.looseObject({}))
+    t.doesNotThrow(
+      () => reread(around(z.date()), wrap(new Date(0)), loose),
+      'the guard refuses no stored row',
+    )
+  })
+
+t.test('a schema of a zod before 4.5 is refused', async (t) => {
+  const name = z.string()
+  Object.assign(name._zod, { version: { major: 4, minor: 4, patch: 3 } })
+  const refusal = { name: 'TypeError', message: /zod 4\.4\.3.*install zod 4\.5/ }
+  t.throws(() => shardTable('t', z.object({ name })), refusal)
+  t.throws(() => shardCommand({}, { name }, () => undefined), refusal)
+})

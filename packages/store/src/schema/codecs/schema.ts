@@ -4,6 +4,7 @@ import { formerNamesOf } from '../definition/migration.ts'
 import { hasConversions } from '../zod/conversions.ts'
 import { isConstantDefault } from '../zod/constant-default.ts'
 import {
+  assertCurrentZod,
   childrenOf,
   classOf,
   defOf,
@@ -237,23 +238,13 @@ const storableClasses: ReadonlySet<unknown> = new Set([undefined, Uint8Array, Bu
 
 function assertStorable(schema: Schema): void {
   if (!(schema instanceof z.core.$ZodType)) throw notASchema(schema)
-  warnIfOutdated(schema._zod.version)
+  assertCurrentZod(schema)
   const { type } = defOf(schema)
   if (['symbol', 'function', 'promise', 'file'].includes(type))
     throw new ValueError(`a ${type} cannot be stored`)
   const Class = classOf(schema)
   if (storableClasses.has(Class)) return
   throw new ValueError(`an instance of ${Class?.name} cannot be stored; transform it to plain data`)
-}
-
-let hasWarned = false
-
-/** The codecs rely on the values that `_zod.optin` has since zod 4.5. An application may have its own, older copy. */
-function warnIfOutdated({ major, minor, patch }: Schema['_zod']['version']): void {
-  if (hasWarned || major > 4 || minor >= 5) return
-  hasWarned = true
-  const message = `a schema is from zod ${major}.${minor}.${patch}, so the store may not apply its defaults and fallbacks; use zod 4.5 or later`
-  process.emitWarning(message, { code: 'STORE_ZOD_OUTDATED' })
 }
 
 function notASchema(value: unknown): ValueError {

@@ -5,7 +5,6 @@ import { isGuarded } from './plain-guard.ts'
 import {
   copy,
   guardedCopy,
-  keptPartial,
   mappedChildren,
   type Mapper,
   memoized,
@@ -76,8 +75,10 @@ function strictOutputsOf(schema: Schema): Schema {
   const outputs = outputsOf(schema, outputSchema)
   const given = defOf(schema)
   // A property name cannot be wrapped.
-  if (given.type === 'record') return guardedCopy(outputs, { keyType: keptPartial(given.keyType, storedSchema(given.keyType)) })
-  return given.type === 'object' ? guardedCopy(outputs, given.catchall ? {} : { catchall: z.never() }) : outputs
+  if (given.type === 'record') return guardedCopy(outputs, { keyType: storedSchema(given.keyType) })
+  return given.type === 'object'
+    ? guardedCopy(outputs, given.catchall ? {} : { catchall: z.never() })
+    : outputs
 }
 
 /** A schema that describes itself as `base`. A union with `z.instanceof(Marked)` would replace the error messages by its own. */

@@ -102,3 +102,12 @@ export function within<T>(step: string | number | undefined, make: () => T): T {
     throw step === undefined ? error : inside(step, error)
   }
 }
+
+/** Defaults rely on the values that `_zod.optin` has since zod 4.5. An application may have its own, older copy. @throws ValueError */
+export function assertCurrentZod({ _zod: { version } }: Schema): void {
+  const { major, minor, patch } = version
+  if (major > 4 || minor >= 5) return
+  throw new ValueError(
+    `it is from zod ${major}.${minor}.${patch}, whose defaults would be lost; install zod 4.5 or later`,
+  )
+}
