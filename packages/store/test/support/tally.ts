@@ -40,6 +40,7 @@ export function tallyEngine(): Engine {
     },
     empty: { offset: 0, hash: 0, amounts: {} } satisfies Tally,
     commands: new Map(['add', 'read', 'fail', 'count'].map((name) => [name, { every: undefined }])),
+    inputNames: () => new Uint8Array(),
     encodeInput: (_command: string, input: unknown) => bytesOf(input),
     decodeAnswer: valueOf,
     decide(state: Tally, { command, input }: Request, _leading: unknown, out: ByteWriter) {

@@ -50,6 +50,8 @@ export class Call {
   readonly metadata: Uint8Array
   /** `writeCall` leaves it out: a call with it is another command on the wire. */
   readonly erase?: Erase | undefined
+  /** The names of the input's fields, in a call with an idempotency key. They must not change the hash of its input. */
+  readonly inputNames?: Uint8Array | undefined
 
   constructor(
     isFromNode: boolean,
@@ -57,18 +59,21 @@ export class Call {
     idempotencyKey: string | undefined,
     metadata: Uint8Array,
     erase?: Erase,
+    inputNames?: Uint8Array,
   ) {
     this.isFromNode = isFromNode
     this.condition = condition
     this.idempotencyKey = idempotencyKey
     this.metadata = metadata
     this.erase = erase
+    this.inputNames = inputNames
   }
 }
 
 const maxMetadataBytes = 4_096
 const optionKeys = ['unchanged', 'idempotencyKey', 'metadata', 'erase']
 const noBytes = new Uint8Array()
+const emptyMap = Uint8Array.of(0x80)
 const noMetadata: EventMetadata = Object.freeze({})
 const scratch = new ByteWriter()
 const metadataReader = new ByteReader(new TextWindow())
@@ -85,6 +90,7 @@ export function parseCall(
   catalog: EventCatalog,
   isFromNode: boolean,
   logger: Logger,
+  inputNames?: Uint8Array,
 ): Call | undefined {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) return undefined
   if (!hasOnlyOptions(given) && isIgnored(given, catalog, logger)) return undefined
@@ -103,6 +109,7 @@ export function parseCall(
     checkedKey(idempotencyKey),
     encodeMetadata(metadata),
     erase === undefined ? undefined : parseErase(erase, catalog),
+    idempotencyKey !== undefined && inputNames?.length ? inputNames : undefined,
   )
 }
 
@@ -134,10 +141,17 @@ function parseCondition(unchanged: EventQuery, catalog: EventCatalog): Condition
 }
 
 /** docs/formats/events.md describes the bytes. */
-export function writeCall(out: ByteWriter, { isFromNode, condition, idempotencyKey, metadata }: Call): void {
+export function writeCall(
+  out: ByteWriter,
+  { isFromNode, condition, idempotencyKey, metadata, inputNames }: Call,
+): void {
   writeVarint(out, Number(isFromNode) + (condition === undefined ? 0 : 2))
   writeText(out, idempotencyKey ?? '')
-  writeBytes(out, metadata)
+  // Release 0.13 ignores what follows the metadata.
+  writeBytes(
+    out,
+    inputNames ? Buffer.concat([metadata.length > 0 ? metadata : emptyMap, inputNames]) : metadata,
+  )
   if (condition === undefined) return
   writeVarint(out, condition.after)
   writeQuery(out, condition.query)
@@ -153,10 +167,13 @@ export function readCall(from: VarintReader, erase?: Erase): Call {
   if (flags > 3) throw new RangeError(`unknown call options ${flags}`)
   const idempotencyKey = checkedKey(from.text() || undefined)
   const sent = from.bytes()
+  const decoded = decodeMetadata(sent)
+  const inputNames = sent.length > 0 && !metadataReader.isAtEnd ? sent.subarray(metadataReader.at) : undefined
   // Every reader of the events must be able to decode it.
-  const metadata = sent.length === 0 ? noBytes : encodeMetadata(decodeMetadata(sent))
+  const metadata =
+    sent.length === 0 || (inputNames && sent[0] === emptyMap[0]) ? noBytes : encodeMetadata(decoded)
   const condition = flags < 2 ? undefined : readCondition(from)
-  return new Call(flags % 2 === 1, condition, idempotencyKey, metadata, erase)
+  return new Call(flags % 2 === 1, condition, idempotencyKey, metadata, erase, inputNames)
 }
 
 function readCondition(from: VarintReader): Condition {

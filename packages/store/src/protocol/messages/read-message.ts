@@ -7,7 +7,7 @@ import { messageType } from './message-type.ts'
 const anywhere = { term: 0, session: { id: 0, bornAt: 0 }, acknowledged: 0, sequence: 0 }
 
 /** Asks a node to run a command on its local state. */
-export function encodeRead(request: Request): Uint8Array {
+export function encodeRead(request: Omit<Request, 'options'>): Uint8Array {
   return Buffer.concat([Uint8Array.of(messageType.read), encodeRequests([{ ...anywhere, ...request }])])
 }
 

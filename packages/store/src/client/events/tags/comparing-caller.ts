@@ -55,6 +55,7 @@ export function comparingCaller(
           options.idempotencyKey,
           options.metadata,
           erase && { ...erase, claim: claimFor(erase), wantsTurn },
+          options.inputNames,
         )
         return caller.call(command, input, take, claimed, onBehalfOf).catch(async (error: unknown) => {
           if (!(error instanceof StoreError)) throw error
