@@ -2,6 +2,7 @@ import { type Clock, errorCode } from '@quorate/base'
 import { endCommand } from '../protocol/announcements.ts'
 import type { OrderedBatch } from '../protocol/ordering.ts'
 import type { Machine } from '../state-machine/machine.ts'
+import { copiedFrom } from '../state-machine/system/former-ids.ts'
 import { awaitRequestedHistory, type HistorySource } from './await-history.ts'
 import { correctedTime } from '../node/leader/log-time.ts'
 import type { Replicated } from '../node/replica/snapshot.ts'
@@ -11,7 +12,10 @@ import type { Caller } from '../client/calls/caller.ts'
 /** The node whose store is moved. */
 export interface MoveSource extends HistorySource {
   readonly engine: Machine
-  readonly parts: HistorySource['parts'] & { readonly clock: Clock }
+  readonly parts: HistorySource['parts'] & {
+    readonly clock: Clock
+    readonly storeId?: () => string | undefined
+  }
   readonly historyStart: number | undefined
   readonly offset: number
   confirm(): Promise<unknown>
@@ -85,7 +89,8 @@ export class Mover {
         copy.addHistory(rest)
     // The target does not know that a clock was ahead, and would let every idempotency key expire.
     const now = correctedTime(replicated.last.now, source.parts.clock.wallTime())
-    copy.addState(source.engine, hasRemains ? dueForPurge(replicated, now) : replicated, now)
+    const moved = { ...replicated, state: copiedFrom(replicated.state, source.parts.storeId?.()) }
+    copy.addState(source.engine, hasRemains ? dueForPurge(moved, now) : moved, now)
     await copy.written()
   }
 

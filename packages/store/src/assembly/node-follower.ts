@@ -10,6 +10,7 @@ import type { TypeGuard } from '../node/schema/type-guard.ts'
 import type { NodeTables } from '../node/tables/node-tables.ts'
 import type { Milestones } from '../node/watch/milestones.ts'
 import type { Purges } from '../node/purge/purges.ts'
+import { formerIdsOf } from '../state-machine/system/former-ids.ts'
 
 /** The parts of a node that follow its log. */
 export interface FollowingParts extends Required<Pick<Follower, 'leadership' | 'shouldLead'>> {
@@ -69,6 +70,7 @@ export function followerOf(parts: FollowingParts): Follower {
     retainFrom: () => history.retainFrom(),
     pendingPurge: () => replica.purge?.next?.position,
     hasMoved: () => replica.folded.last.id === finalBatch,
+    formerIds: () => formerIdsOf(replica.folded.state),
     shouldLead,
     canSnapshot: () => replica.canSnapshot && !parts.types.isInDoubt,
     snapshot: () => {

@@ -46,6 +46,8 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly scratchPlace?: ScratchPlace | undefined
   /** @default 64 MiB */
   readonly tableCacheBytes?: number
+  /** The id by which clients know the store: that of its quorum, its directory or its shared log. @default it has none */
+  readonly storeId?: () => string | undefined
   /** Switches permanent history on. @default false */
   readonly wantsHistory?: boolean
   /** Readers get a reset when the image passes a restore or recovery. @default false */

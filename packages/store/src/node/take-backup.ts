@@ -7,6 +7,7 @@ import type { ScratchPlace } from '../client/events/spool.ts'
 import { type Replicated, writeReplicated } from './replica/snapshot.ts'
 import type { Caller } from '../client/calls/caller.ts'
 import type { Engine } from '../state-machine/engine.ts'
+import { copiedFrom } from '../state-machine/system/former-ids.ts'
 import type { EventHistory } from './event-history.ts'
 import type { StoreNodeOptions } from './node-options.ts'
 
@@ -14,7 +15,7 @@ import type { StoreNodeOptions } from './node-options.ts'
 export interface SourceNode<D extends Definition> {
   readonly parts: Pick<
     StoreNodeOptions<D>,
-    'engine' | 'clock' | 'logger' | 'ordering' | 'scratchPlace' | 'wantsHistory'
+    'engine' | 'clock' | 'logger' | 'ordering' | 'scratchPlace' | 'storeId' | 'wantsHistory'
   >
   readonly engine: Engine<D>
   readonly offset: number
@@ -49,18 +50,21 @@ export interface TakeOptions<Moment> {
   readonly alongside?: () => Moment
   /** The results of commands before it are dropped. @default the node's last purge */
   readonly purge?: PurgeStart | undefined
+  /** The node only replays another store's archive, so its own id means nothing to clients. @default false */
+  readonly isReplay?: boolean
 }
 
 /** Fixes a state that `node` has had. Read its contents once, before disposing of it. */
 export async function takeBackup<D extends Definition, Moment = undefined>(
   node: SourceNode<D>,
-  { signal, scratchPlace = node.parts.scratchPlace, alongside, purge }: TakeOptions<Moment>,
+  { signal, scratchPlace = node.parts.scratchPlace, alongside, purge, isReplay }: TakeOptions<Moment>,
 ): Promise<BackupContents & AsyncDisposable & { readonly moment: Moment | undefined }> {
   if (node.replicated().history !== undefined) await node.eventHistory.untilOn(signal)
+  const storeId = isReplay === true ? undefined : node.parts.storeId?.()
   if (node.historyStart === undefined) {
     const nothing = (): Promise<void> => Promise.resolve()
     return {
-      ...imageOf(node, undefined),
+      ...imageOf(node, undefined, storeId),
       moment: alongside?.(),
       history: undefined,
       [Symbol.asyncDispose]: nothing,
@@ -73,7 +77,7 @@ export async function takeBackup<D extends Definition, Moment = undefined>(
     .take(async (least) => {
       // A node without an index reads the events from the leader, which may be ahead of it.
       if (node.offset < least) await node.confirm(signal && { signal })
-      const image = imageOf(node, source)
+      const image = imageOf(node, source, storeId)
       return {
         ...image,
         offset: image.header.offset,
@@ -96,12 +100,14 @@ export async function takeBackup<D extends Definition, Moment = undefined>(
 function imageOf<D extends Definition>(
   node: SourceNode<D>,
   source: HistoryExport | undefined,
+  storeId: string | undefined,
 ): Omit<BackupContents, 'history'> {
   const { engine, clock, ordering } = node.parts
   // A restored store begins a log and a lineage of its own, so it has no use for the spans.
   const { history: kept, spans: _, ...rest } = node.replicated()
   const replicated = {
     ...rest,
+    state: copiedFrom(rest.state, storeId),
     unfinished: [],
     purge: undefined,
     history: kept && source?.describe(kept),

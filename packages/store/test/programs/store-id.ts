@@ -79,11 +79,16 @@ function replacedStores(database: Database): void {
       t.notOk(client.warnings.includes('STORE_CLUSTER_SPLIT'))
 
       await restarted.close()
-      await using _ = await serve('b')
-      const { reset, rows } = (await changes.next()).value
-      t.same([reset, rows.notes.length], [true, 9])
-      if (events) await t.rejects(events.next(), { code: 'STORE_HISTORY_LOST' })
+      await using stranger = await serve('b')
+      await t.rejects(client.read.echo({ bytes: 1 }), { message: /belongs to another store/ })
       t.ok(client.warnings.includes('STORE_CLUSTER_SPLIT'))
+
+      await stranger.close()
+      await using back = await serve('a')
+      await back.execute.say({ from: 1, bytes: 0 })
+      await back.execute.put({ id: 2, text: '' })
+      t.match((await changes.next()).value, { reset: false, rows: { notes: [{ key: 2 }] } })
+      if (events) t.match(await events.next(), { value: { data: { id: 1 } } })
     })
 }
 

@@ -1,9 +1,10 @@
+import { errorCode } from '@quorate/base'
 import t from 'tap'
 import { clientSite, threeVoters } from '../support/client-site.ts'
 
 type Site = ReturnType<typeof clientSite>
 
-/** Reads once, replaces the store at `n1` with an empty one, and reads again. @returns the client's warnings */
+/** Reads once, replaces the store at `n1` with an empty one, and reads again. @returns that outcome, and the client's warnings */
 async function readAcrossReplacement(
   { clock, open, stop }: Site,
   { client, warnings }: ReturnType<Site['connect']>,
@@ -13,9 +14,9 @@ async function readAcrossReplacement(
   await stop(1)
   await clock.settle(open(1, { voters: [1], isNewDisk: true }))
   await clock.advance(5_000)
-  await clock.settle(client.read.count({}))
+  const outcome = await clock.settle(client.read.count({}).catch(errorCode))
   await clock.advance(3_000)
-  return warnings
+  return [outcome, ...warnings]
 }
 
 t.test(
@@ -31,7 +32,7 @@ t.test(
     await clock.advance(10)
     disk.resolve()
     await clock.settle(opening.then((node) => node.barrier()))
-    t.same(await readAcrossReplacement(site, user), ['STORE_CLUSTER_SPLIT'])
+    t.same(await readAcrossReplacement(site, user), ['STORE_UNREACHABLE', 'STORE_CLUSTER_SPLIT'])
   },
 )
 
@@ -40,6 +41,7 @@ t.test('a client that has read only from a node without a leader notices another
   for (const id of [2, 3]) await site.stop(id)
   await site.clock.advance(10_000)
   t.same(await readAcrossReplacement(site, site.connect(['n1'])), [
+    0,
     'STORE_NODE_BEHIND',
     'STORE_CLUSTER_SPLIT',
   ])

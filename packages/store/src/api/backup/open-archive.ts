@@ -31,7 +31,8 @@ import { openBackup, type RestoreSource, type RestoreSourceOptions } from './res
 type Options = RestoreSourceOptions & Pick<ValidOptions, 'clock' | 'random' | 'logger'>
 
 const maxListedErasures = 10_000
-const headLost = "the archive's head is missing or damaged, so its last writes may be ones that a rollback has undone"
+const headLost =
+  "the archive's head is missing or damaged, so its last writes may be ones that a rollback has undone"
 
 const replayFailures: ReadonlySet<string | undefined> = new Set([
   'STORE_SNAPSHOT_INVALID',
@@ -270,7 +271,7 @@ async function replay<D extends Definition>(
     const purge = erasures === undefined ? route.purge : { position: 0, offset, timeMs: Infinity }
     if (purge !== undefined) node.replicated().sessions.replaceAnswers(purgedAnswer)
     await node.eventHistory.untilIndexed()
-    await using taken = await takeBackup(node, { signal, purge })
+    await using taken = await takeBackup(node, { signal, purge, isReplay: true })
     const history =
       taken.history && erasures
         ? { ...taken.history, pieces: erasures.applyTo(taken.history.pieces, engine.events) }

@@ -14,7 +14,7 @@ const code = 'STORE_CLUSTER_SPLIT'
 
 /**
  * The store that a client uses: the first whose leader a peer names. An address can pass to another store with the same cluster id.
- * The client moves there only if that address is a peer, and its own store is gone.
+ * The client moves there only if that address is a peer, its own store is gone, and the other was moved or restored from it.
  */
 export class OwnStore {
   id: string | undefined
@@ -28,6 +28,8 @@ export class OwnStore {
   /** By peer, the store that it named before the client had one. A node without a leader serves reads too. */
   readonly #leaderless = new Map<Address, { readonly storeId: string; readonly restoredAt: number }>()
   #restoredAt = 0
+  /** The ids that the store and its sources have had. */
+  readonly #family = new Set<string>()
   #survey: Promise<ReadonlyMap<Address, Located>> | undefined
 
   constructor(options: OwnStoreOptions) {
@@ -37,26 +39,38 @@ export class OwnStore {
   /** Takes the response of a peer, and moves to its store if that is due. */
   async meet(address: Address, located: Located): Promise<void> {
     const { survey, logger } = this.#options
-    const { storeId, restoredAt = 0, hasMoved } = located
+    const { storeId, restoredAt = 0, hasMoved, formerIds } = located
     if (this.id === undefined) this.#meetFirst(address, located)
     const { id } = this
     if (id === undefined || storeId === undefined) return
-    if (storeId === id) return void (this.#restoredAt = Math.max(this.#restoredAt, restoredAt))
+    if (storeId === id) return this.#adopt(located)
     const responses = await (this.#survey ??= survey().finally(() => (this.#survey = undefined)))
     if (this.id !== id) return
     // A store without peers has grown into this quorum.
     if ([...responses.values()].some((each) => each.storeId === storeId && each.directoryId === id))
-      return void (this.id = storeId)
+      return this.#adopt(located)
     const fields = { address, storeId: id, peerStoreId: storeId }
     const mayBeRestored = restoredAt > this.#restoredAt
-    if (hasMoved === true || this.#remains(responses, mayBeRestored))
+    // A recovery, and a backup of release 0.13 or earlier, do not name their source.
+    const isHeir = formerIds?.some((each) => this.#family.has(each)) ?? mayBeRestored
+    if (
+      !isHeir ||
+      restoredAt < this.#restoredAt ||
+      hasMoved === true ||
+      this.#remains(responses, mayBeRestored)
+    )
       return logger.warn(
         { code, ...fields },
-        `the node at ${address} belongs to another store, so the client avoids it`,
+        `the node at ${address} belongs to another store, so the client avoids it. To use that store, connect a new client`,
       )
-    this.id = storeId
-    this.#restoredAt = restoredAt
+    this.#adopt(located)
     this.#moved(fields, mayBeRestored)
+  }
+
+  #adopt({ storeId, directoryId, formerIds = [], restoredAt = 0 }: Located): void {
+    this.id = storeId
+    this.#restoredAt = Math.max(this.#restoredAt, restoredAt)
+    for (const id of [storeId, directoryId, ...formerIds]) if (id !== undefined) this.#family.add(id)
   }
 
   #meetFirst(address: Address, { storeId, directoryId, restoredAt = 0, leader, ready }: Located): void {
@@ -84,7 +98,7 @@ export class OwnStore {
     this.voters = []
     onMoved()
     const message =
-      `the client's store is gone, so it now uses the new or restored store at ${fields.address}. ` +
+      `the client's store is gone, so it now uses the moved or restored store at ${fields.address}. ` +
       'The store was replaced, not split: after a restore or a move, nothing needs to be done'
     logger.warn({ code, ...fields, isReplaced: true }, message)
   }

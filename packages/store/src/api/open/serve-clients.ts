@@ -2,13 +2,13 @@ import type { Closers } from '@quorate/base/internal'
 import { tcp } from '@quorate/transport-tcp'
 import { answerClient } from '../../backends/raft/client-requests.ts'
 import { openLink } from '../../backends/raft/link.ts'
-import { sharedStoreId, turnsOf } from '../../backends/shared/shared-ordering.ts'
+import { turnsOf } from '../../backends/shared/shared-ordering.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
 import { termOf } from '../../protocol/messages/command-messages.ts'
 import { asksForStore, encodeLocated } from '../../protocol/messages/leader-message.ts'
 import { encodeMembersReply } from '../../protocol/messages/members-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
-import { layoutOf, readIdentity } from './identity.ts'
+import { formerIdsOf } from '../../state-machine/system/former-ids.ts'
 import type { ValidOptions } from './options.ts'
 
 const noMembers = encodeMembersReply({
@@ -35,8 +35,7 @@ export async function serveClients(
   )
   const { ordering } = node.parts
   const turns = turnsOf(ordering)
-  const identity = kind === 'alone' ? await readIdentity(layoutOf(options.path).identity) : undefined
-  const id = (): string | undefined => identity?.directoryId ?? sharedStoreId(ordering)
+  const id = (): string | undefined => node.parts.storeId?.()
   return () =>
     link.serve(
       async (message, asker, path, takesNumbers) => {
@@ -59,6 +58,7 @@ export async function serveClients(
               ready: node.isReady,
               isObserver: false,
               hasMoved: node.hasMoved || undefined,
+              formerIds: formerIdsOf(node.replicated().state),
               offset: node.offset,
             })
           : response

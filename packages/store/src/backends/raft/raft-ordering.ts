@@ -311,6 +311,7 @@ export class RaftOrdering implements Ordering {
         ready,
         isObserver: isObserver(this.raft),
         hasMoved: this.#follower?.hasMoved?.() || undefined,
+        formerIds: this.#follower?.formerIds?.(),
         offset,
       })
     }

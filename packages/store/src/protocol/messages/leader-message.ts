@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { maxFormerIds } from '../../state-machine/system/former-ids.ts'
 import { messageType } from './message-type.ts'
 
 /** The most voters that a node names, and that a client remembers. */
@@ -13,6 +14,8 @@ const withOffset = 5
 const withTakeover = 6
 /** It extends version 6. */
 const withBound = 7
+/** It extends version 7. */
+const withFormerIds = 8
 
 const leader = z.strictObject({
   term: z.int().nonnegative(),
@@ -39,6 +42,8 @@ const located = z.object({
   isObserver: z.boolean(),
   /** Present if `moveStore` has ended the quorum's store. */
   hasMoved: z.boolean().optional(),
+  /** See `Follower.formerIds`. Only a question of version 8 gets them. */
+  formerIds: z.array(z.string()).max(maxFormerIds).optional(),
   /** The offset of the node's image. Only a question of version 5 gets it. */
   offset: z.int().nonnegative().optional(),
   leader: leader.optional(),
@@ -54,7 +59,7 @@ export function encodeLeaderQuestion(): Uint8Array {
 
 /** Asks a node for the leader, the voters and its store. */
 export function encodeLocateQuestion(): Uint8Array {
-  return Uint8Array.of(messageType.leader, withBound)
+  return Uint8Array.of(messageType.leader, withFormerIds)
 }
 
 /** The same, and for its offset. */
@@ -100,7 +105,8 @@ export function encodeLocated(
 ): Uint8Array {
   const known = decodeLeader(earlier)
   const offset = version === withOffset ? node.offset : undefined
-  return Buffer.from(JSON.stringify({ ...node, offset, leader: known }))
+  const formerIds = version >= withFormerIds ? node.formerIds : undefined
+  return Buffer.from(JSON.stringify({ ...node, formerIds, offset, leader: known }))
 }
 
 /** A node whose log backend names no store responds as to version 1. @throws Error */

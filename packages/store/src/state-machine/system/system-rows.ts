@@ -41,7 +41,7 @@ export function systemRowsOf(
   }
 }
 
-function carriedKey(key: string): string {
+export function carriedKey(key: string): string {
   const name = new ByteWriter(64)
   name.number(systemRecordId)
   name.string(key)

@@ -67,7 +67,7 @@ for (const kind of ['an unrelated store', 'a restored copy'])
   })
 
 for (const kind of ['one voter', 'a client listener', 'a store without peers'] as const)
-  t.test(`a client of ${kind} outlasts a restart, and reports a new directory`, async (t) => {
+  t.test(`a client of ${kind} outlasts a restart, and avoids a new directory`, async (t) => {
     const { options, warnings, connect, single } = site(t)
     await using client = connect(['n1'])
     const events = client.subscribe()[Symbol.asyncIterator]()
@@ -81,10 +81,13 @@ for (const kind of ['one voter', 'a client listener', 'a store without peers'] a
 
     await using other = await openStore(sizable, options('other', single[kind]()))
     await other.execute.say({ from: 10, count: 8, bytes: 1 })
-    await t.rejects(events.next(), { code: 'STORE_HISTORY_LOST' })
+    const next = events.next()
+    await t.rejects(client.execute.say({ from: 18, bytes: 1 }), { code: 'STORE_NO_LEADER' })
     t.ok(warnings.includes('STORE_CLUSTER_SPLIT'))
-    await client.execute.say({ from: 18, bytes: 1 })
-    t.equal((await idsOf(client.subscribe(), 9)).at(-1), 18)
+    await other.close()
+    await using back = await openStore(sizable, options('first', single[kind]()))
+    await back.execute.say({ from: 2, bytes: 1 })
+    t.match(await next, { value: { data: { id: 2 } } })
   })
 
 t.test('a client stays silent when its store grows into a quorum', async (t) => {
@@ -155,12 +158,16 @@ t.test('a client follows its peer to the target of a move, while the source stil
   }
 })
 
-t.test('changes resets in another store without peers', async (t) => {
-  const { options, connect, single } = site(t)
+t.test('changes resets in a restored store without peers', async (t) => {
+  const { path, options, connect, single } = site(t)
   await using client = connect(['n1'])
   const changes = client.changes({ tables: ['notes'] })[Symbol.asyncIterator]()
   for (const count of [2, 5]) {
-    await using store = await openStore(sizable, options(`${count}`, single['a store without peers']()))
+    const place = options(`${count}`, single['a store without peers']())
+    await using store = await (count === 2
+      ? openStore(sizable, place)
+      : restoreStore(sizable, `${path}/2.backup`, place))
+    await backupStore(store, `${path}/${count}.backup`)
     for (let id = 0; id < count; id++) await store.execute.put({ id, text: `${count}` })
     t.match(await changes.next(), { value: { reset: true, rows: { notes: { length: count } } } })
     await client.execute.echo({ bytes: 1 })
@@ -168,7 +175,7 @@ t.test('changes resets in another store without peers', async (t) => {
 })
 
 t.test('pipelined commands keep their order when a client moves to another store', async (t) => {
-  const { network, options, single } = site(t)
+  const { path, network, options, single } = site(t)
   const inner = network.transport('client')
   /** While it is set, the test releases each response. */
   let held: (() => void)[] | undefined
@@ -188,8 +195,13 @@ t.test('pipelined commands keep their order when a client moves to another store
   await using first = await openStore(sizable, options('first', single['a store without peers']()))
   await client.execute.echo({ bytes: 1 })
   await clock.advance(2_000)
+  await backupStore(first, `${path}/backup`)
   await first.close()
-  await using other = await openStore(sizable, options('other', single['a store without peers']()))
+  await using other = await restoreStore(
+    sizable,
+    `${path}/backup`,
+    options('other', single['a store without peers']()),
+  )
   await other.barrier()
 
   held = []
@@ -207,7 +219,7 @@ t.test('pipelined commands keep their order when a client moves to another store
 })
 
 t.test('a silent peer does not make the first command in another store time out', async (t) => {
-  const { network, options, single } = site(t)
+  const { path, network, options, single } = site(t)
   const clock = manualClock()
   const ports = { transport: network.transport('client'), clock, logger: silentLogger }
   let isAsked = false
@@ -217,8 +229,13 @@ t.test('a silent peer does not make the first command in another store time out'
   await using first = await openStore(sizable, options('first', single['a store without peers']()))
   await client.execute.echo({ bytes: 1 })
   await clock.advance(2_000)
+  await backupStore(first, `${path}/backup`)
   await first.close()
-  await using other = await openStore(sizable, options('other', single['a store without peers']()))
+  await using other = await restoreStore(
+    sizable,
+    `${path}/backup`,
+    options('other', single['a store without peers']()),
+  )
   await other.barrier()
   const call = client.execute.echo({ bytes: 1 }).catch(({ code }) => code)
   await until(() => isAsked)

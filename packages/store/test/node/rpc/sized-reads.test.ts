@@ -119,7 +119,13 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
   t.same(encodeSlice(slice), fixture('slice'))
   t.same(decodeSlice(fixture('slice')), slice)
   t.ok(asksForVoters(fixture('voters-question')) && !asksForStore(fixture('voters-question')))
-  t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-7/question'))
+  t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-8/question'))
+  const heir = { storeId: 'q', restoredAt: 7, ready: true, isObserver: false, formerIds: ['p', 'o'] }
+  const locate = (version: number) =>
+    encodeLocated(fixture(`../leader-${version}/question`), Buffer.from('null'), heir)
+  t.same(locate(8), fixture('../leader-8/response'))
+  t.same(decodeLocated(fixture('../leader-8/response')), heir)
+  t.equal(decodeLocated(locate(7)).formerIds, undefined)
   t.same(Buffer.from(encodeProgressQuestion()), fixture('../leader-5/question'))
   const node = { storeId: 'q', directoryId: 'd', restoredAt: 7, ready: true, isObserver: false }
   for (const folder of ['../leader-4', '../leader-5']) {
