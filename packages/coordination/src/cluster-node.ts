@@ -1,5 +1,5 @@
 import { type Clock, type Logger, silentLogger, sleep } from '@quorate/base'
-import { limitRepeats, raceSignal } from '@quorate/base/internal'
+import { limitRepeats } from '@quorate/base/internal'
 import { Refusal } from '@quorate/store'
 import type { Cluster } from './cluster.ts'
 import { Config } from './config/config.ts'
@@ -138,9 +138,7 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
 
   async sync({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     this.#stop.signal.throwIfAborted()
-    const { store } = this.#options
-    // Without a barrier, a command waits for the state that it read, but only until its deadline.
-    await (store.barrier?.(signal && { signal }) ?? raceSignal(store.attempt.leaderTime({}), signal))
+    await this.#options.store.barrier(signal && { signal })
   }
 
   async describe(info: Info): Promise<void> {

@@ -87,6 +87,8 @@ async function openRecords(
   where: StoreOptions | InStoreOptions,
 ): Promise<{ readonly store: CoordinationStore; readonly release: () => Promise<void> }> {
   const { store: given, ...options } = where as StoreOptions & Partial<Pick<InStoreOptions, 'store'>>
+  if (given !== undefined && typeof given.barrier !== 'function')
+    throw new TypeError('joinCluster: the store has no barrier, so sync() could not wait; pass the result of partOf')
   if (given !== undefined) return { store: given, release: async () => undefined }
   const store = await openStore(coordination, options)
   return { store, release: () => store.close() }

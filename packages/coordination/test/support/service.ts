@@ -46,6 +46,7 @@ export async function openService(): Promise<Service> {
         get image() {
           return store.image
         },
+        barrier: (options) => store.barrier(options),
         changes: (options) => store.changes(options),
       }
       const instance = new ClusterNode({

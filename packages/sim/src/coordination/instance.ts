@@ -131,6 +131,7 @@ export class Instance implements Service {
       get image() {
         return store.image
       },
+      barrier: (options) => store.barrier(options),
       changes: (options) => store.changes(options),
     }
   }

@@ -11,7 +11,7 @@ export interface StorePart<D extends Definition> {
   /** See `Store.restoredAt`. */
   readonly restoredAt?: number
   /** See `Store.barrier`. */
-  barrier?(options?: { readonly signal?: AbortSignal }): Promise<number>
+  barrier(options?: { readonly signal?: AbortSignal }): Promise<number>
   changes(options?: ChangesOptions): AsyncIterable<Omit<Change<D>, 'records'>>
 }
 
