@@ -1,5 +1,5 @@
-import { type Clock, type Logger, silentLogger, sleep } from '@quorate/base'
-import { limitRepeats } from '@quorate/base/internal'
+import { type Clock, errorCode, type Logger, silentLogger, sleep } from '@quorate/base'
+import { errorMessage, limitRepeats } from '@quorate/base/internal'
 import { Refusal } from '@quorate/store'
 import type { Cluster } from './cluster.ts'
 import { Config } from './config/config.ts'
@@ -12,6 +12,7 @@ import { LockSession } from './locks/lock-session.ts'
 import { Places } from './locks/places.ts'
 import { isPassing } from './passing.ts'
 import { type QueueStatus, queueStatuses } from './locks/status.ts'
+import { checkInfo } from './members/check-info.ts'
 import { Members } from './members/members.ts'
 import { checkName } from './names.ts'
 import type { CoordinationMetrics } from './observing/metrics.ts'
@@ -72,6 +73,7 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
           this.#observer.sessionLost(reason)
         },
         unreachable: (reason) => this.#places.giveUp(reason),
+        failed: (error) => this.#sessionFailed(error),
       },
     )
     this.#places = new Places(store, this.#session, this.#observer)
@@ -142,9 +144,12 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
   }
 
   async describe(info: Info): Promise<void> {
+    checkInfo('describe', info)
     this.#requests.info = info
+    // The opening in flight has the previous one.
+    if (this.#session.id === undefined) await this.#session.opening
     const { id } = this.#session
-    if (id !== undefined) await this.#options.store.attempt.describe({ id, info })
+    if (id !== undefined) await this.#options.store.attempt.describe({ id, info: this.#requests.info })
   }
 
   queues(): Iterable<QueueStatus> {
@@ -158,6 +163,14 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  #sessionFailed(err: unknown): void {
+    if (!this.#session.isValid) this.#places.giveUp(err)
+    // The application has closed its own store first.
+    if (errorCode(err) === 'STORE_CLOSED') return
+    const message = `cannot open or renew the session of this instance: ${errorMessage(err)}`
+    this.#logger.warn({ code: 'COORDINATION_SESSION_FAILED', err }, message)
   }
 
   async #checkDueTime(task: string, dueAt: number): Promise<void> {

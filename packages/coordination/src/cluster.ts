@@ -66,7 +66,7 @@ export interface Cluster<
 
   /** The live instances, with their `info`. */
   readonly members: Members<Info>
-  /** Replaces the `info` of this instance. */
+  /** Replaces the `info` of this instance. Without a session, the next one gets it. @throws TypeError unless it is plain data; what `execute` of a store throws */
   describe(info: Info): Promise<void>
 
   /** Small shared values. */

@@ -6,6 +6,7 @@ import type { Cluster } from './cluster.ts'
 import { ClusterNode } from './cluster-node.ts'
 import type { ConfigSchemas } from './config/schemas.ts'
 import type { CoordinationStore } from './coordination-store.ts'
+import { checkInfo } from './members/check-info.ts'
 import type { CoordinationMetrics } from './observing/metrics.ts'
 import { coordination } from './records/index.ts'
 
@@ -43,7 +44,7 @@ export interface InStoreOptions {
   readonly clock?: Clock
   /** @default systemRandom */
   readonly random?: Random
-  /** @default only COORDINATION_CLOCK_SKEW is reported, as a process warning */
+  /** @default only COORDINATION_CLOCK_SKEW and COORDINATION_SESSION_FAILED are reported, as process warnings */
   readonly logger?: Logger
 }
 
@@ -53,7 +54,7 @@ export interface InStoreOptions {
  *
  * It does not wait for a leader. Call `sync()` before a read that must be current.
  *
- * @throws what `openStore` throws; TypeError for invalid options
+ * @throws what `openStore` throws; TypeError for invalid options, also an `info` that is not plain data
  */
 export async function joinCluster<Info = unknown, const Schemas extends ConfigSchemas = ConfigSchemas>(
   options: (StoreOptions | InStoreOptions) & InstanceOptions<Info, Schemas>,
@@ -61,11 +62,12 @@ export async function joinCluster<Info = unknown, const Schemas extends ConfigSc
   const { info, config, sessionTimeoutMs, ...where } = options
   const checked = instanceOptions.safeParse({ info, config, sessionTimeoutMs })
   if (!checked.success) throw new TypeError(`joinCluster: ${z.prettifyError(checked.error)}`)
+  checkInfo('joinCluster', info)
   const { store, release } = await openRecords(where)
   const {
     clock = systemClock,
     random = systemRandom,
-    logger = warningLogger(['COORDINATION_CLOCK_SKEW']),
+    logger = warningLogger(['COORDINATION_CLOCK_SKEW', 'COORDINATION_SESSION_FAILED']),
   } = where
   const metrics: CoordinationMetrics | undefined = options.metrics
   const cluster = new ClusterNode<Info, Schemas>({
@@ -88,7 +90,9 @@ async function openRecords(
 ): Promise<{ readonly store: CoordinationStore; readonly release: () => Promise<void> }> {
   const { store: given, ...options } = where as StoreOptions & Partial<Pick<InStoreOptions, 'store'>>
   if (given !== undefined && typeof given.barrier !== 'function')
-    throw new TypeError('joinCluster: the store has no barrier, so sync() could not wait; pass the result of partOf')
+    throw new TypeError(
+      'joinCluster: the store has no barrier, so sync() could not wait; pass the result of partOf',
+    )
   if (given !== undefined) return { store: given, release: async () => undefined }
   const store = await openStore(coordination, options)
   return { store, release: () => store.close() }

@@ -142,7 +142,7 @@ export class Places {
   }
 
   /** Rejects all waiting callers. */
-  giveUp(reason: CoordinationError): void {
+  giveUp(reason: unknown): void {
     for (const { reject } of this.#places.values()) reject(reason)
   }
 

@@ -1,6 +1,7 @@
 import type { Cancel, Clock } from '@quorate/base'
 import { Refusal } from '@quorate/store'
 import { CoordinationError } from '../errors.ts'
+import { isPassing } from '../passing.ts'
 import { timing } from './timing.ts'
 
 /** A session that the leader has opened. */
@@ -33,6 +34,8 @@ export interface SessionListener {
   expired(reason: CoordinationError): void
   /** No leader has responded for a whole session timeout. */
   unreachable?(reason: CoordinationError): void
+  /** A request has failed for a reason that does not pass by itself. It is repeated regardless. */
+  failed?(error: unknown): void
 }
 
 /**
@@ -46,7 +49,7 @@ export class Session {
   readonly #listener: SessionListener
   #timeoutMs: number
   #id: number | undefined
-  #isOpening = false
+  #opening: Promise<void> | undefined
   /** When the last successful request was sent. */
   #answeredMs: number
   #validUntilMs: number
@@ -75,11 +78,16 @@ export class Session {
     return this.#id !== undefined && this.#options.clock.now() < this.#validUntilMs
   }
 
+  /** Resolves when the request that opens the session has ended, if one is in flight. */
+  get opening(): Promise<void> | undefined {
+    return this.#opening
+  }
+
   /** Opens or renews the session now, and periodically from now on. */
   renew(): void {
     if (this.#isClosed) return
     this.#renewLater()
-    void this.#ask()
+    this.#ask()
   }
 
   /** Notifies the listener if the session has expired. Timers are late after a pause, so callers check explicitly. */
@@ -92,7 +100,7 @@ export class Session {
     if (id !== this.#id) return
     this.#id = undefined
     this.#listener.expired(lost())
-    void this.#ask()
+    this.#ask()
   }
 
   /** Stops renewing. The caller may end the session in the log. */
@@ -109,12 +117,15 @@ export class Session {
     this.#cancelRenewal = this.#options.clock.setTimer(delayMs, () => this.renew())
   }
 
-  async #ask(): Promise<void> {
+  #ask(): void {
+    if (this.#isClosed) return
+    if (this.#id !== undefined) void this.#request(this.#id)
+    else this.#opening ??= this.#request(undefined).finally(() => (this.#opening = undefined))
+  }
+
+  async #request(id: number | undefined): Promise<void> {
     const { clock, requests } = this.#options
     const sentMs = clock.now()
-    const id = this.#id
-    if (this.#isClosed || (id === undefined && this.#isOpening)) return
-    this.#isOpening = id === undefined
     try {
       const answer = await (id === undefined ? requests.open() : requests.renew(id))
       if (this.#isClosed || id !== this.#id) return
@@ -124,12 +135,11 @@ export class Session {
       }
       if (id === undefined) this.#opened(answer as OpenedSession)
       this.#renewed(sentMs)
-    } catch {
+    } catch (error) {
       // The next renewal retries.
+      if (!isPassing(error) && !this.#isClosed) this.#listener.failed?.(error)
       const silentMs = clock.now() - this.#answeredMs
       if (silentMs >= this.#timeoutMs) this.#listener.unreachable?.(unreachable(silentMs))
-    } finally {
-      if (id === undefined) this.#isOpening = false
     }
   }
 

@@ -1,6 +1,6 @@
 import { isInstance, isPlainObject } from '@quorate/base/internal'
 import { type ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-reader.ts'
-import type { ByteWriter } from '../bytes/byte-writer.ts'
+import { ByteWriter } from '../bytes/byte-writer.ts'
 import { cannotStore, inside, protoFault, ValueError } from './value-error.ts'
 
 /** Writes anything that is not an array or an object. @throws ValueError */
@@ -63,6 +63,16 @@ export function writePlain(out: ByteWriter, value: unknown, depth = 0): void {
       }
     }
   } else writePrimitive(out, value)
+}
+
+/** Why {@link writePlain} would refuse `value`, if it would. */
+export function plainFault(value: unknown): ValueError | undefined {
+  try {
+    return void writePlain(new ByteWriter(), value)
+  } catch (error) {
+    if (error instanceof ValueError) return error
+    throw error
+  }
 }
 
 /** Writes the name of a property. @throws ValueError */
