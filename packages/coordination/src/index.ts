@@ -5,7 +5,7 @@
  */
 export type { Cluster } from './cluster.ts'
 export type { Config } from './config/config.ts'
-export type { ConfigSchemas, PathOf, ValueAt } from './config/schemas.ts'
+export type { ConfigSchemas, InputAt, PathOf, ValueAt } from './config/schemas.ts'
 export type { ConfigChange, Setting, SettingChange, WatchOptions } from './config/setting.ts'
 export { CoordinationError } from './errors.ts'
 export type { CoordinationErrorCode } from './errors.ts'

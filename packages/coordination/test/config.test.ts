@@ -94,3 +94,47 @@ t.test('a watch that was away for too long gets a reset', async (t) => {
   const resumed = config.watch('', { after: revision })[Symbol.asyncIterator]()
   t.match(await resumed.next(), { value: { isReset: true, settings: [{ path: 'kept' }], deleted: [] } })
 })
+
+t.test('a transform runs when a value is set, and never when it is read', async (t) => {
+  await using service = await openService()
+  const seconds = z.int().transform((minutes) => 60 * minutes)
+  const converting = { wait: seconds, hosts: z.string().transform((text) => text.split(',')) }
+  const { config } = await service.join({}, converting)
+  await config.set('wait', 5)
+  await config.set('hosts', 'a,b')
+  t.same([config.get('wait')?.value, config.get('hosts')?.value], [300, ['a', 'b']])
+  t.same(
+    Array.from(config.list('wait'), ({ value }) => value),
+    [300],
+  )
+  for await (const { settings } of config.watch('wait')) {
+    t.equal(settings[0]?.value, 300)
+    break
+  }
+})
+
+t.test('a read fills in the fields that a stored value lacks, and checks the others', async (t) => {
+  await using service = await openService()
+  const seconds = z.int().transform((minutes) => 60 * minutes)
+  await (await service.join()).config.set('job', { wait: 300, newer: true })
+  const read = async (fields: Record<string, z.ZodType>) =>
+    (await service.join({}, { job: z.object({ wait: seconds, ...fields }) })).config.get('job')?.value
+  const added = {
+    constant: seconds.default(1),
+    converted: seconds.prefault(1),
+    before: z.int().default(2).pipe(seconds),
+    fallback: z.int().catch(3),
+    supplied: z.optional(z.int()).transform((given) => given ?? 4),
+    absent: z.int().optional(),
+  }
+  t.strictSame(await read(added), {
+    wait: 300,
+    constant: 1,
+    converted: 60,
+    before: 120,
+    fallback: 3,
+    supplied: 4,
+  })
+  for (const fields of [{ required: seconds }, { wait: seconds.pipe(z.int().max(100)) }])
+    await t.rejects(read(fields), { code: 'COORDINATION_CONFIG_INVALID' })
+})

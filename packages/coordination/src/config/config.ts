@@ -4,7 +4,14 @@ import { Refusal } from '@quorate/store'
 import type { CoordinationStore } from '../coordination-store.ts'
 import { CoordinationError } from '../errors.ts'
 import { checkName } from '../names.ts'
-import { checkValue, type ConfigSchemas, type PathOf, type ValueAt } from './schemas.ts'
+import {
+  checkStored,
+  type ConfigSchemas,
+  type InputAt,
+  parseValue,
+  type PathOf,
+  type ValueAt,
+} from './schemas.ts'
 import type { ConfigChange, Setting, SettingChange, WatchOptions } from './setting.ts'
 import { watchSettings } from './watch.ts'
 
@@ -37,10 +44,10 @@ export class Config<Schemas extends ConfigSchemas = ConfigSchemas> {
       yield this.#checked(found) as Setting<ValueAt<Schemas, Prefix>>
   }
 
-  /** Sets a value. @returns its revision @throws what {@link update} throws */
+  /** Parses a value, and stores the schema's output. @returns its revision @throws what {@link update} throws */
   set<Path extends PathOf<Schemas>>(
     path: Path,
-    value: ValueAt<Schemas, Path>,
+    value: InputAt<Schemas, Path>,
     { ifRevision }: { readonly ifRevision?: number } = {},
   ): Promise<number> {
     return this.update([{ path, value, ...(ifRevision === undefined ? {} : { ifRevision }) }])
@@ -66,7 +73,7 @@ export class Config<Schemas extends ConfigSchemas = ConfigSchemas> {
       if (value === undefined) return { path, value, isDeletion: true, ...expected }
       const bytes = sizeOf(path, value)
       if (bytes > maxValueBytes) throw exceeded(`the value of '${path}' takes ${bytes} bytes`, maxValueBytes)
-      return { path, value: checkValue(this.#schemas, path, value), isDeletion: false, ...expected }
+      return { path, value: parseValue(this.#schemas, path, value), isDeletion: false, ...expected }
     })
     const answer = await this.#store.attempt.configure({ changes: checked })
     if (!(answer instanceof Refusal)) return answer
@@ -91,7 +98,7 @@ export class Config<Schemas extends ConfigSchemas = ConfigSchemas> {
   }
 
   #checked(found: Setting): Setting {
-    return { ...found, value: checkValue(this.#schemas, found.path, found.value) }
+    return { ...found, value: checkStored(this.#schemas, found.path, found.value) }
   }
 }
 
