@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { formerNamesOf } from '../definition/migration.ts'
-import { childrenOf, classOf, defOf, resolved, type Schema } from '../zod/walk.ts'
+import { classOf, defOf, resolved, type Schema } from '../zod/walk.ts'
 
 /**
  * The output type of a schema as plain data, without its refinements. The first entry is the type of the whole value. Types
@@ -216,7 +216,7 @@ function optionsOf(schema: Schema, outer: readonly Schema[], describe?: Describe
       return []
     case 'literal':
     case 'enum':
-      return valuesOf(schema).map(literalOf)
+      return Array.from(schema._zod.values!, literalOf)
     case 'any':
     case 'unknown':
       return ['any', 'undefined']
@@ -248,33 +248,12 @@ function optionsOf(schema: Schema, outer: readonly Schema[], describe?: Describe
     case 'map':
       return [{ kind: 'map', fields: [], rest: [def.valueType], key: [def.keyType] }]
     case 'object':
-      return [{ kind: 'object', fields: fieldsOf(def), rest: restOf(def.catchall) }]
+      return [{ kind: 'object', fields: Object.entries(def.shape).map(fieldOf), rest: restOf(def.catchall) }]
     case 'record':
       return [recordOf(def)]
     default:
       return [classKinds.get(classOf(schema)) ?? 'undeclared']
   }
-}
-
-/** Before zod 4.5, `z.partialRecord` removes the values from its copy of the key schema. */
-function valuesOf(schema: Schema): z.core.util.Primitive[] {
-  return [...(schema._zod.values ?? z.core.clone(schema)._zod.values!)]
-}
-
-const objectFields = new WeakMap<object, readonly NamedField<AllOf>[]>()
-
-/** zod 4.0 calls the getters of a shape on every access, and recursion is recognized by identity. */
-function fieldsOf(def: z.core.$ZodObjectDef): readonly NamedField<AllOf>[] {
-  return objectFields.getOrInsertComputed(def, () => Object.entries(def.shape).map(fieldOf))
-}
-
-/** Before zod 4.5, `optin` is 'optional' for a default too. A type must not change with the version of zod. */
-function isDefaulted(schema: Schema, outer: readonly Schema[] = []): boolean {
-  if (schema._zod.optin !== 'optional' || outer.includes(schema)) return schema._zod.optin === 'defaulted'
-  const def = defOf(schema)
-  if (def.type === 'default' || def.type === 'prefault') return true
-  const inputs = def.type === 'pipe' ? [def.in] : childrenOf(schema).map(([, child]) => child)
-  return inputs.some((input) => isDefaulted(input, [...outer, schema]))
 }
 
 function fieldOf([name, schema]: readonly [string, Schema]): NamedField<AllOf> {
@@ -283,7 +262,7 @@ function fieldOf([name, schema]: readonly [string, Schema]): NamedField<AllOf> {
     name,
     type: [schema],
     formerNames: formerNames.length > 0 ? formerNames : undefined,
-    hasDefault: isDefaulted(schema) || undefined,
+    hasDefault: schema._zod.optin === 'defaulted' || undefined,
   }
 }
 
