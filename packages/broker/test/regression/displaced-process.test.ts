@@ -115,7 +115,8 @@ t.test('a displaced broker with isCaughtUp neither leads nor checks followers', 
   cluster.network.heal()
   await clock.advance(10_000)
   t.equal(partition().leader, 11)
-  t.same([seen, asked], [['follower 12', 'follower -1'], []])
+  // The number of deltas depends on how the fetches divide the records.
+  t.same([[...new Set(seen)], asked], [['follower 12', 'follower -1'], []])
   const { partitions } = cluster.broker(11)
   t.same(
     [...partitions, partitions.get(partition().topicId, 0)!].map(({ role }) => role),
