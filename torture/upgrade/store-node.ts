@@ -11,20 +11,25 @@ export interface StoreTask {
   readonly id?: number
   readonly path: string
   readonly peers: Record<number, string>
+  /** The values of an enum in the rows and events. */
+  readonly plans: readonly string[]
   /** @default the nodes form a quorum */
   readonly database: PoolConfig | undefined
 }
 
+const { id, path, peers, database, plans } = readTask() as StoreTask
+
 const fields = { key: z.string(), cents: z.number().transform((dollars) => Math.round(dollars * 100)) }
-const payments = table(1, fields, { key: 'key', writes: 'output' })
-const Paid = event(2, { key: z.string() })
-const pay = command({ payments, Paid }, fields, (tx, payment) => {
-  tx.payments.set(payment)
-  tx.Paid({ key: payment.key })
+const payments = table(1, { ...fields, plan: z.enum(plans) }, { key: 'key', writes: 'output' })
+const Paid = event(2, { key: z.string(), plan: z.enum(plans) })
+const pay = command({ payments, Paid }, fields, (tx, payment, { offset }) => {
+  const plan = payment.key.startsWith('team/') && plans.includes('team') ? 'team' : 'paid'
+  tx.payments.set({ ...payment, plan })
+  tx.Paid({ key: payment.key, plan })
+  return offset
 })
 const definition = { payments, Paid, pay }
 
-const { id, path, peers, database } = readTask() as StoreTask
 const node = id === undefined ? undefined : await openNode(id)
 const caller = node ?? connectStore(definition, { peers })
 void node?.failed.then(reportFailure)
@@ -36,7 +41,7 @@ function openNode(own: number) {
 }
 
 const operations = {
-  /** Pays four dollars. A repeated key has no effect. */
+  /** Pays four dollars. A repeated key has no effect. @returns a fencing token */
   pay: (key: string) => caller.execute.pay({ key, cents: 4 }, { idempotencyKey: key }),
   /** Makes this voter the leader. */
   async lead(): Promise<void> {

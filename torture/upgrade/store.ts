@@ -1,16 +1,15 @@
-import { chmodSync, copyFileSync, mkdtempDisposableSync } from 'node:fs'
+import { chmodSync, copyFileSync, mkdtempDisposableSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { errorCode } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { eventually, Process } from '@quorate/testkit'
-import { startPostgresql } from '@quorate/testkit/postgresql'
+import { type PostgresqlServer, startPostgresql } from '@quorate/testkit/postgresql'
+import { Client } from 'pg'
 import { checkoutOf, fromFlag } from '../campaign/checkout.ts'
 import { type Context, defineCampaign, type Outcome } from '../runner/campaign.ts'
 import { choice, UsageError } from '../runner/flags.ts'
-import type { StoreOperations, StoreTask } from './store-node.ts'
+import { type Member, Writers } from './store-writers.ts'
 
-type Member = Process<StoreOperations, StoreTask>
 type Version = 'old' | 'new'
 
 /** Each node is upgraded once. The first is also rolled back while the others are new. */
@@ -23,47 +22,35 @@ const steps: readonly (readonly [id: number, to: Version, how: 'close' | 'kill']
 ]
 const pauseMs = 1_000
 
-/** A node that is replaced under a call gives one of these. The writer repeats the call with the same key. */
-const interruptions: ReadonlySet<string | undefined> = new Set([
-  'PROCESS_ENDED',
-  'STORE_CLOSED',
-  'STORE_NO_LEADER',
-  'STORE_OUTCOME_UNKNOWN',
-])
+/** The enum of each deployment. No row has `trial`, and some have `team` once it exists. */
+const plans = {
+  first: ['paid', 'trial'],
+  wider: ['paid', 'trial', 'team'],
+  narrower: ['paid', 'team'],
+  tooNarrow: ['paid'],
+}
 
-/** Writes through several processes until it is stopped. */
-class Writers {
-  readonly acknowledged: string[] = []
-  readonly violations: string[] = []
-  longestCallMs = 0
-  readonly #running: Promise<void>[] = []
-  #isStopping = false
-
-  add(name: string, member: () => Member): void {
-    this.#running.push(this.#write(name, member))
-  }
-
-  async stop(): Promise<void> {
-    this.#isStopping = true
-    await Promise.all(this.#running)
-  }
-
-  async #write(name: string, member: () => Member): Promise<void> {
-    for (let count = 0; !this.#isStopping;) {
-      const key = `${name}/${count}`
-      const startMs = performance.now()
-      try {
-        await member().call('pay', key)
-        this.acknowledged.push(key)
-        this.longestCallMs = Math.max(this.longestCallMs, performance.now() - startMs)
-        count += 1
-      } catch (error) {
-        if (!interruptions.has(errorCode(error)))
-          return void this.violations.push(`${name}: ${String(error)}`)
-        await delay(50)
-      }
-    }
-  }
+/** Loses the primary's last writes. @returns the violations */
+async function promote(
+  primary: PostgresqlServer,
+  nodes: readonly Member[],
+  directory: string,
+): Promise<string[]> {
+  await using standby = await startPostgresql(directory, [], primary)
+  await standby.kill()
+  const lost = await Array.fromAsync([1, 2, 3], (count) => nodes[0]!.call('pay', `lost/${count}`))
+  await Promise.all(nodes.map((node) => node.kill()))
+  await primary.kill()
+  await standby.start()
+  const client = new Client(standby.connection)
+  await client.connect()
+  await client.query('select pg_promote()').finally(() => client.end())
+  await Promise.all(nodes.map((node) => node.restart({ database: standby.connection })))
+  const tokens = await Array.fromAsync(nodes, (node, i) => node.call('pay', `promoted/${i}`))
+  const { rows } = await nodes[0]!.call('contents')
+  await Promise.all(nodes.map((node) => node.kill()))
+  if (rows.some(({ key }) => key.startsWith('lost/'))) return ['the standby did not lag']
+  return Math.min(...tokens) > Math.max(...lost) ? [] : ['a fencing token has repeated after the promotion']
 }
 
 async function run(
@@ -87,6 +74,7 @@ async function run(
       ...(id && { id }),
       path: join(directory, name, 'data'),
       peers,
+      plans: plans.first,
       database: server?.connection,
     }
     const member: Member = processes.use(new Process(files[version], join(directory, name), { task }))
@@ -113,10 +101,24 @@ async function run(
       await delay(pauseMs / 2)
     }
   }
+  writers.add('team', () => nodes.get(1)!)
+  for (const next of [plans.wider, plans.narrower])
+    for (const node of nodes.values()) {
+      await node.restart({ plans: next })
+      await delay(pauseMs)
+    }
+  const first = nodes.get(1)!
+  await first.restart({ plans: plans.tooNarrow }).catch(() => undefined)
+  const isRefused = readFileSync(join(directory, 'node-1', 'output'), 'utf8').includes(
+    'STORE_DEFINITION_CHANGED',
+  )
+  await first.restart({ plans: plans.narrower })
   await delay(pauseMs)
   await writers.stop()
 
   const violations = [...writers.violations, ...all.flatMap(({ failures }) => failures)]
+  if (!isRefused) violations.push('a node has opened with an enum that lacks a stored value')
+  if (new Set(writers.tokens).size < writers.tokens.length) violations.push('a fencing token has repeated')
   let lost = 0
   for (const [id, node] of nodes) {
     const { rows, events } = await node.call('contents')
@@ -127,7 +129,8 @@ async function run(
   }
   if (lost > 0) violations.push(`${lost} acknowledged writes are lost or wrong`)
   const byWriter = Map.groupBy(writers.acknowledged, (key) => key.split('/')[0])
-  if (byWriter.size < 5) violations.push('a node or a client has never written')
+  if (byWriter.size < 6) violations.push('a node or a client has never written')
+  if (server !== undefined) violations.push(...(await promote(server, [...nodes.values()], directory)))
   const figures = {
     acknowledged: writers.acknowledged.length,
     'acknowledged and lost': lost,
@@ -138,9 +141,10 @@ async function run(
 
 export const storeUpgrade = defineCampaign({
   name: 'store-upgrade',
-  help: `Upgrades the three nodes of a store from the last release, one at a time, and rolls one back.
+  help: `Upgrades the three nodes of a store from the last release, one at a time, and rolls one back. Then it deploys a wider and
+a narrower enum, and tries one that lacks a stored value. On PostgreSQL, it finally promotes a lagging standby.
 Every node, and a client of each version, writes throughout. In a quorum, each voter leads after each step. Fails if an
-acknowledged write is lost or runs twice, or if a call fails with another error than that of a restart.`,
+acknowledged write is lost or runs twice, if a running node stops, if a fencing token repeats, or if a call fails with another error than that of a restart.`,
   flags: { from: fromFlag(undefined), log: choice(['quorum', 'postgresql'], 'what keeps the log') },
   run,
 })
