@@ -55,7 +55,7 @@ for (const [name, [around, wrap]] of Object.entries(places))
     await using store = await serve(t, around({ max, min }))
     const input = wrap({ min: 1, max: 9 })
     await using swapped = store.connect(around({ min, max }))
-    const refusal = { code: 'STORE_UPGRADE_PENDING', message: /field "min" in place of "max"/ }
+    const refusal = { code: 'STORE_UPGRADE_PENDING', message: /other names or another order/ }
     for (const way of ways) await t.rejects(way(swapped, input), refusal)
     await using upgraded = store.connect(around({ max, min }))
     for (const way of ways) await way(upgraded, input)
@@ -83,17 +83,48 @@ for (const [name, [around, wrap]] of Object.entries(places))
     }
   })
 
+t.test('a call is accepted although an option that it does not use has changed', async (t) => {
+  const other = (name: string) => z.object({ kind: z.literal('other'), [name]: z.int() })
+  await using store = await serve(t, { one: z.union([option({ min }), other('iban')]) })
+  await using client = store.connect({ one: z.union([option({ min }), other('cents')]) })
+  t.same(await client.read.echo({ one: { kind: 'range', min: 1 } }), { one: { kind: 'range', min: 1 } })
+  await t.rejects(client.read.echo({ one: { kind: 'other', cents: 1 } }), { code: 'STORE_UPGRADE_PENDING' })
+})
+
+t.test('an older leader accepts a nested object with a newer field', async (t) => {
+  await using store = await serve(t, { one: z.object({ min }) })
+  await using client = store.connect({ one: z.object({ min, step: z.int().optional() }) })
+  t.match(await client.read.echo({ one: { min: 1, step: 2 } }), { one: { min: 1 } })
+})
+
+t.test('fields that swap between two objects are refused, also in a record and a tuple', async (t) => {
+  const around = (first: Any, second: Any) => ({
+    all: z.record(z.string(), z.tuple([z.object(first), z.object(second)])),
+  })
+  await using store = await serve(t, around({ min }, { max }))
+  await using client = store.connect(around({ max }, { min }))
+  await t.rejects(client.read.echo({ all: { a: [{ max: 9 }, { min: 1 }] } }), {
+    code: 'STORE_UPGRADE_PENDING',
+  })
+})
+
+t.test('the names take five bytes, however many fields an input has', async (t) => {
+  const fields = Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`field${i}`, z.int().optional()]))
+  const engine = engineOf(definitionOf(fields))
+  t.equal(
+    engine.encodeInput('call', { field3: 1 }, true).length,
+    engine.encodeInput('call', { field3: 1 }).length + 5,
+  )
+})
+
 t.test('the names have the bytes of their fixtures', async (t) => {
   const fixture = (name: string) =>
     readFileSync(new URL(`../fixtures/input-names-1/${name}`, import.meta.url))
   const engine = engineOf(definitionOf({ low: renamedFrom('min', min), all: z.array(z.object({ max })) }))
   const given = { low: 1, all: [{ max: 9 }] }
-  const options = parseCall(
-    { idempotencyKey: 'a' },
-    engine.events,
-    false,
-    silentLogger,
-    engine.inputNames('call'),
+  const names = engine.inputNames('call', engine.encodeInput('call', given))
+  const options = parseCall({ idempotencyKey: 'a' }, engine.events, false, silentLogger)!.withInputNames(
+    names,
   )
   const common = { term: 1, session: { id: 2, bornAt: 0 }, acknowledged: 0, command: 'call' }
   const bundle = encodeRequests([
@@ -109,6 +140,6 @@ t.test('the names have the bytes of their fixtures', async (t) => {
     given,
     'without names',
   )
-  const damaged = Buffer.concat([engine.encodeInput('call', given), Buffer.of(0x92, 2, 0xc0)])
+  const damaged = Buffer.concat([engine.encodeInput('call', given), Buffer.of(2, 0, 0, 0, 0)])
   t.equal(engine.decodeInput({ command: 'call', input: damaged }), undefined)
 })

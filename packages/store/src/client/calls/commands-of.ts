@@ -32,16 +32,11 @@ export function commandsOf<D extends Definition>(
   const calls = (take: (answer: Uint8Array) => unknown): object => {
     const call = (command: string, input: unknown, given: unknown): Promise<unknown> => {
       try {
-        const names = engine.inputNames(command)
         // `Set.prototype.forEach` passes each value twice.
-        const options = parseCall(
-          given === input ? undefined : given,
-          engine.events,
-          isFromNode,
-          logger,
-          names,
-        )
-        const encoded = engine.encodeInput(command, input, options?.inputNames === undefined)
+        const parsed = parseCall(given === input ? undefined : given, engine.events, isFromNode, logger)
+        const hasKey = parsed?.idempotencyKey !== undefined
+        const encoded = engine.encodeInput(command, input, !hasKey)
+        const options = hasKey ? parsed.withInputNames(engine.inputNames(command, encoded)) : parsed
         return tracer.command(command, take, (timed) => caller.call(command, encoded, timed, options))
       } catch (error) {
         // What cannot be sent is a rejection too. An async function would cost every call two more promise jobs.

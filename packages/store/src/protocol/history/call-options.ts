@@ -50,7 +50,7 @@ export class Call {
   readonly metadata: Uint8Array
   /** `writeCall` leaves it out: a call with it is another command on the wire. */
   readonly erase?: Erase | undefined
-  /** The names of the input's fields, in a call with an idempotency key. They must not change the hash of its input. */
+  /** The checksum of the input's names, in a call with an idempotency key. It must not change the hash of its input. */
   readonly inputNames?: Uint8Array | undefined
 
   constructor(
@@ -67,6 +67,10 @@ export class Call {
     this.metadata = metadata
     this.erase = erase
     this.inputNames = inputNames
+  }
+
+  withInputNames(names: Uint8Array): Call {
+    return new Call(this.isFromNode, this.condition, this.idempotencyKey, this.metadata, this.erase, names)
   }
 }
 
@@ -90,7 +94,6 @@ export function parseCall(
   catalog: EventCatalog,
   isFromNode: boolean,
   logger: Logger,
-  inputNames?: Uint8Array,
 ): Call | undefined {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) return undefined
   if (!hasOnlyOptions(given) && isIgnored(given, catalog, logger)) return undefined
@@ -109,7 +112,6 @@ export function parseCall(
     checkedKey(idempotencyKey),
     encodeMetadata(metadata),
     erase === undefined ? undefined : parseErase(erase, catalog),
-    idempotencyKey !== undefined && inputNames?.length ? inputNames : undefined,
   )
 }
 
