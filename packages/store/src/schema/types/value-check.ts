@@ -4,6 +4,7 @@ import {
   type Container,
   literalOf,
   type NamedField,
+  type Option,
   optionsAt,
   signatureOf,
   typeName,
@@ -59,8 +60,17 @@ export function checkOf(table: TypeTable, replaced: readonly ReplacedField[] = [
       ...argumentsOf(simple, 'text:').map((names) => ({ kind: 'string', check: ofText(names) })),
       ...argumentsOf(simple, 'pattern:').map((source) => ({ kind: 'string', check: ofPattern(source) })),
     ]
+    const mismatches = new Map<string, string>()
+    const mismatchOf = (kind: string): string =>
+      ` is stored as ${shown(kind, simple)}, and not as ${typeName(options)}`
+    const tagged = new Map<unknown, ValueCheck>()
+    const tag = takesAny ? undefined : discriminatorOf(options)
     const check: ValueCheck = (value) => {
       const kind = kindOfValue(value)
+      if (tag !== undefined && kind === 'object') {
+        const option = tagged.get((value as Entries)[tag])
+        if (option !== undefined) return option(value)
+      }
       if (simple.has(kind) || (kind === 'string' && words.has(value))) return undefined
       if (value === undefined) return ' is missing'
       if (takesAny || value === omittedDefault) return undefined
@@ -73,14 +83,29 @@ export function checkOf(table: TypeTable, replaced: readonly ReplacedField[] = [
         if (problem === undefined) return undefined
         ;(best ??= []).push({ problem, fields: option.fields ?? [] })
       }
-      if (best === undefined) return ` is stored as ${shown(kind, simple)}, and not as ${typeName(options)}`
+      if (best === undefined) return mismatches.getOrInsertComputed(kind, mismatchOf)
+      if (best.length === 1) return best[0]!.problem
       const scores = best.map(({ fields }) => likeness(fields, value as Entries))
       return best[scores.indexOf(Math.max(...scores))]!.problem
     }
-    built.set(ref, check)
-    for (const option of options)
-      if (typeof option !== 'string') nested.push({ ...option, check: ofContainer(option) })
-    return check
+    // The usual value takes one comparison.
+    const [usual] = options
+    const quick: ValueCheck =
+      words.size > 0
+        ? (value) => (words.has(value) ? undefined : check(value))
+        : usual === 'string'
+          ? (value) => (typeof value === 'string' ? undefined : check(value))
+          : usual === 'number'
+            ? (value) => (typeof value === 'number' ? undefined : check(value))
+            : check
+    built.set(ref, quick)
+    for (const option of options) {
+      if (typeof option === 'string') continue
+      const own = ofContainer(option)
+      nested.push({ ...option, check: own })
+      for (const word of wordsOf(option, tag)) tagged.set(word, own)
+    }
+    return quick
   }
 
   /** Ranks the options of a union, so that a message describes the one that the value was probably written as. */
@@ -119,11 +144,13 @@ export function checkOf(table: TypeTable, replaced: readonly ReplacedField[] = [
   function ofField({ name, type, formerNames = [] }: NamedField, names: ReadonlySet<string>): ValueCheck {
     const check = ofType(type)
     const former = formerNames.filter((each) => !names.has(each))
+    const isInherited = name in Object.prototype
     return (value) => {
-      const hasKey = Object.hasOwn(value as Entries, name)
+      const item = (value as Entries)[name]
+      const hasKey = (item !== undefined && !isInherited) || Object.hasOwn(value as Entries, name)
       const stored = hasKey ? undefined : former.find((each) => Object.hasOwn(value as Entries, each))
       if (stored !== undefined) return `.${name} is stored under its former name ${stored}`
-      const problem = check(hasKey ? (value as Entries)[name] : undefined)
+      const problem = check(hasKey ? item : undefined)
       return problem && `.${name}${problem}`
     }
   }
@@ -155,7 +182,25 @@ export function checkOf(table: TypeTable, replaced: readonly ReplacedField[] = [
   return ofType(0)
 }
 
-function argumentsOf(options: ReadonlySet<string>, prefix: string): string[] {
+/** A field whose text decides among several objects. */
+function discriminatorOf(options: readonly Option[]): string | undefined {
+  const objects = options.filter((option) => typeof option !== 'string')
+  if (objects.length < 2) return undefined
+  return objects[0]!.fields.find(({ name }) => {
+    const words = objects.map((each) => wordsOf(each, name))
+    return words.every(({ length }) => length > 0) && new Set(words.flat()).size === words.flat().length
+  })?.name
+}
+
+/** The values of an object's field, if it allows only literal strings. */
+function wordsOf({ kind, fields }: Container, name: string | undefined): string[] {
+  const type = fields.find((field) => field.name === name)?.type
+  if (kind !== 'object' || typeof type !== 'object') return []
+  const words = argumentsOf(type, 'string:')
+  return words.length === type.length ? words : []
+}
+
+function argumentsOf(options: Iterable<string>, prefix: string): string[] {
   return [...options].flatMap((option) => (option.startsWith(prefix) ? [option.slice(prefix.length)] : []))
 }
 
