@@ -151,6 +151,29 @@ function usersBy(email: z.ZodType<string>, input: z.ZodType<string> = email): An
   return { r, rekey, put: command({ r }, { v: input }, (tx, row) => tx.r.set(row)) }
 }
 
+t.test('a key opens when it gains a conversion from another type', async (t) => {
+  const place = inMemory()
+  await deploy(usersBy(z.int() as Any), place, 1)
+  const converted = usersBy(text.transform(Number).pipe(z.int()) as Any)
+  await deploy(converted, place, '1', '2')
+  t.same(await read(converted, place), [1, 2])
+})
+
+for (const [name, wider, absent] of [
+  ['null', z.nullable, null],
+  ['no value', z.optional, undefined],
+] as const)
+  t.test(`a rollback to an undeclared output without ${name} asks for a pipe`, async (t) => {
+    const place = inMemory()
+    const words = text.transform((each) => each.split(' '))
+    const holdingWords = (v: z.ZodType) => holding('event', z.object({ v, last: z.int() }), output)
+    await deploy(holdingWords(words), place, { v: 'a b', last: 1 })
+    await deploy(holdingWords(wider(words)), place, { v: absent, last: 2 })
+    await t.rejects(read(holdingWords(words), place), refusal(/declare its output/))
+    const values: Any = await read(holdingWords(wider(words.pipe(z.array(text)))), place)
+    t.same([values[0].v, values[1].v], [['a', 'b'], absent])
+  })
+
 t.test('a key that gains a conversion is refused until its rows are set again', async (t) => {
   const lower = (email: string): string => email.toLowerCase()
   for (const email of [

@@ -79,6 +79,18 @@ export function losesDefault(was: Shape, now: Shape): boolean {
   )
 }
 
+/** Whether `now` has an undeclared output where `was` also allowed `null` or no value. No check can tell those from an output. */
+export function hidesAbsence(was: Shape, now: Shape): boolean {
+  const [before, after] = [unwrapped(was), unwrapped(now)]
+  if (after.core === 'packed transform')
+    return (
+      (before.isNullable && !after.isNullable) ||
+      (omittedAs(was) !== undefined && omittedAs(now) === undefined)
+    )
+  const nested = nestedIn(after.core)
+  return nestedIn(before.core).some((each, i) => nested[i] !== undefined && hidesAbsence(each, nested[i]))
+}
+
 function nestedIn(shape: Shape): readonly Shape[] {
   if (hasKey(shape, 'fields')) return shape.fields.map(([, field]) => field)
   if (hasKey(shape, 'array')) return [shape.array]

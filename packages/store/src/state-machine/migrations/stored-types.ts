@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Outline, Shape } from '../../schema/codecs/shape.ts'
 import { align, mayDeclare } from '../../schema/evolution/declared-shapes.ts'
 import { latestFields, versionsOf } from '../../schema/evolution/outline-changes.ts'
-import { isReadable } from '../../schema/evolution/shape-changes.ts'
+import { hidesAbsence, isReadable } from '../../schema/evolution/shape-changes.ts'
 import { checksumOf, recordCheckOf } from '../../schema/types/part-types.ts'
 import { checkOf, type ValueCheck } from '../../schema/types/value-check.ts'
 import { hasTransforms } from '../../schema/zod/conversions.ts'
@@ -73,7 +73,10 @@ export class StoredTypes {
   undeclared(stored: RecordedSchema): string[] {
     return this.#fields.flatMap((field) => {
       if (!field.isWritten || !hasUndeclared(field)) return []
-      const isChanged = haveChanged(stored.types?.transforms[field.key] ?? {}, field.transforms)
+      const was = shapeIn(stored.outline, field)
+      const isChanged =
+        haveChanged(stored.types?.transforms[field.key] ?? {}, field.transforms) ||
+        (was !== undefined && hidesAbsence(was, field.codec.shape))
       if (!isChanged && !this.packed.changesOf(field, stored).some(({ losesType }) => losesType)) return []
       const pipe = this.#derived.has(field.id) ? 'z.custom(isValid)' : 'z.string()'
       return [
@@ -214,6 +217,9 @@ function hasGainedConversion(field: StoredField, { types, rules, outline }: Reco
 
 /** A command parses the key in its input, so it would miss a row that is stored under another form, and then duplicate it. */
 function keyCheckOf({ schema }: StoredField): ValueCheck {
-  return (key) =>
-    z.safeParse(schema, key).data === key ? undefined : ' is a key that its new conversion would change'
+  return (key) => {
+    // A key that is no input, as when text is converted to a number, has no second form.
+    const { success, data } = z.safeParse(schema, key)
+    return success && data !== key ? ' is a key that its new conversion would change' : undefined
+  }
 }
