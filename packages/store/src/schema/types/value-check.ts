@@ -162,8 +162,16 @@ export function checkOf(table: TypeTable, replaced: readonly ReplacedField[] = [
       return (map) =>
         firstProblem('.key', (map as Map<unknown, unknown>).keys(), checkKey!) ??
         firstProblem('.*', (map as Map<unknown, unknown>).values(), check)
-    if (kind !== 'object' && names.size === 0)
-      return (items) => firstProblem('.*', items as Iterable<unknown>, check)
+    if (kind === 'set') return (items) => firstProblem('.*', items as Set<unknown>, check)
+    if (kind === 'array' && names.size === 0)
+      return ((items: readonly unknown[]) => {
+        // V8 has no fast iterator for a frozen array.
+        for (let i = 0; i < items.length; i++) {
+          const problem = check(items[i])
+          if (problem !== undefined) return `.*${problem}`
+        }
+        return undefined
+      }) as ValueCheck
     // Another member's type lacks the schema of a loose record's keys.
     const hasRest = (name: string): boolean =>
       !isLoose || (!!restKeys && z.safeParse(restKeys(), name).success)
