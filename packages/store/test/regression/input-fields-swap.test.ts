@@ -5,7 +5,7 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { command, connectStore, event, openStore, renamedFrom } from '../../src/index.ts'
-import { parseCall } from '../../src/protocol/history/call-options.ts'
+import { parseCall, withInputNames } from '../../src/protocol/history/call-options.ts'
 import { decodeRequests, encodeRequests } from '../../src/protocol/messages/command-messages.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
@@ -123,7 +123,8 @@ t.test('the names have the bytes of their fixtures', async (t) => {
   const engine = engineOf(definitionOf({ low: renamedFrom('min', min), all: z.array(z.object({ max })) }))
   const given = { low: 1, all: [{ max: 9 }] }
   const names = engine.inputNames('call', engine.encodeInput('call', given))
-  const options = parseCall({ idempotencyKey: 'a' }, engine.events, false, silentLogger)!.withInputNames(
+  const options = withInputNames(
+    parseCall({ idempotencyKey: 'a' }, engine.events, false, silentLogger)!,
     names,
   )
   const common = { term: 1, session: { id: 2, bornAt: 0 }, acknowledged: 0, command: 'call' }

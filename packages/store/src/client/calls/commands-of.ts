@@ -3,7 +3,7 @@ import { type Attempt, callsOf, type Execute } from '../../state-machine/command
 import { Refusal } from '../../state-machine/commands/refusal.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
-import { parseCall } from '../../protocol/history/call-options.ts'
+import { parseCall, withInputNames } from '../../protocol/history/call-options.ts'
 import type { Caller } from './caller.ts'
 import type { Tracer } from './tracer.ts'
 
@@ -36,7 +36,7 @@ export function commandsOf<D extends Definition>(
         const parsed = parseCall(given === input ? undefined : given, engine.events, isFromNode, logger)
         const hasKey = parsed?.idempotencyKey !== undefined
         const encoded = engine.encodeInput(command, input, !hasKey)
-        const options = hasKey ? parsed.withInputNames(engine.inputNames(command, encoded)) : parsed
+        const options = hasKey ? withInputNames(parsed, engine.inputNames(command, encoded)) : parsed
         return tracer.command(command, take, (timed) => caller.call(command, encoded, timed, options))
       } catch (error) {
         // What cannot be sent is a rejection too. An async function would cost every call two more promise jobs.

@@ -68,10 +68,14 @@ export class Call {
     this.erase = erase
     this.inputNames = inputNames
   }
+}
 
-  withInputNames(names: Uint8Array): Call {
-    return new Call(this.isFromNode, this.condition, this.idempotencyKey, this.metadata, this.erase, names)
-  }
+/** `call`, with the checksum of its input's names. */
+export function withInputNames(
+  { isFromNode, condition, idempotencyKey, metadata, erase }: Call,
+  names: Uint8Array,
+): Call {
+  return new Call(isFromNode, condition, idempotencyKey, metadata, erase, names)
 }
 
 const maxMetadataBytes = 4_096
