@@ -43,6 +43,9 @@ function verdictOn(plan: Plan, step: number, outcome: Outcome | Failure): Verdic
     typesIn(root).some((type) => type.kind !== 'map' && 'key' in type && type.key.kind === 'enum')
   if ((/the schema rejects/.test(refusal) && hasRules) || (/unique/.test(refusal) && index === 'unique'))
     return fine('refused: a stored row breaks a rule')
+  // A key of type `unknown` is required, although any value fits it.
+  if (/expected nonoptional/.test(refusal) && hasLeaf(root, /^unknown$/))
+    return fine('refused: a stored value lacks its type')
   // The value has its type, but readers would miss what it holds under the earlier name.
   if (/has replaced it|its former name/.test(refusal)) return fine('refused: a stored field is replaced')
   return fault('a false refusal')
