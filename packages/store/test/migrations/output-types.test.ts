@@ -174,6 +174,29 @@ for (const [name, wider, absent] of [
     t.same([values[0].v, values[1].v], [['a', 'b'], absent])
   })
 
+const sizeOf = text.transform((each) => each.length)
+const hidden: Record<string, readonly [(output: z.ZodType) => z.ZodType, z.ZodType, object]> = {
+  'takes over a stored entry': [
+    (size) => z.looseObject({ size: z.array(size).optional() }),
+    z.looseObject({}),
+    { size: ['large'] },
+  ],
+  'would let a value pass as another option': [
+    (size) => z.union([z.object({ name: text, size }), z.object({ name: z.literal('none') })]),
+    z.union([z.object({ name: text, size: sizeOf }), z.object({ name: text })]),
+    { name: 'ann' },
+  ],
+}
+for (const [name, [around, before, stored]] of Object.entries(hidden))
+  t.test(`an undeclared output that ${name} asks for a pipe`, async (t) => {
+    const place = inMemory()
+    const setOf = (item: z.ZodType) => holding('event', z.set(item), output)
+    await deploy(setOf(before), place, new Set([stored]))
+    await t.rejects(read(setOf(around(sizeOf)), place), refusal(/declare its output/))
+    await t.rejects(read(setOf(around(sizeOf.pipe(z.int()))), place), refusal(/at offset 1/))
+    t.same(await read(setOf(before), place), [new Set([stored])])
+  })
+
 t.test('a key that gains a conversion is refused until its rows are set again', async (t) => {
   const lower = (email: string): string => email.toLowerCase()
   for (const email of [

@@ -34,13 +34,16 @@ export function typeChangeOf(was: TypeTable, now: TypeTable): TypeChange {
   const isHarmless =
     misread === undefined &&
     (!lenient.dropsRequired || new Comparison(now, was, false).ofTypes(0, 0) === undefined)
-  return { problem: misread ?? problem, isHarmless, replaced: lenient.replaced, losesType: lenient.losesType }
+  const losesType = lenient.losesType || strict.mayChangeOption
+  return { problem: misread ?? problem, isHarmless, replaced: lenient.replaced, losesType }
 }
 
 /** Decides whether one recursive type is a subtype of another. Each method returns the first problem, and goes on to find every replaced field. */
 class Comparison {
   dropsRequired = false
   losesType = false
+  /** A value that no longer fits its option could pass as another, because of an undeclared output in that one. */
+  mayChangeOption = false
   readonly replaced: ReplacedField[] = []
   readonly #was: TypeTable
   readonly #now: TypeTable
@@ -110,6 +113,9 @@ class Comparison {
     const problem = this.#ofContainers(was, likeliest)
     // With omissions, almost any other option would fit.
     if (problem === undefined || this.#allowsOmissions) return problem
+    this.mayChangeOption ||= possible.some(
+      (other) => other !== likeliest && holdsUndeclared(this.#now, other),
+    )
     const fits = (part: Container): boolean =>
       possible.some((other) => !areDisjoint(part, other) && this.#ofContainers(part, other) === undefined)
     // Each alternative of one field may belong to another option.
@@ -163,6 +169,10 @@ class Comparison {
       return ` was renamed from ${former}`
     }
     if (before !== undefined) return this.ofTypes(before.type, type)
+    // A stored entry of that name has not come from this field's transform.
+    this.losesType ||=
+      was.rest !== undefined &&
+      optionsAt(this.#now, type).some((option) => holdsUndeclared(this.#now, option))
     // A recorded transform may supply a default, so its type is not known to be wider than one without the field.
     const known = this.#allowsOmissions ? field : { ...field, mayBeAbsent: undefined }
     if (!mayLack(this.#now, known)) {
@@ -181,6 +191,14 @@ class Comparison {
     if (this.#allowsOmissions && isOmitted) return undefined
     return now.rest === undefined ? ' was removed' : this.ofTypes(was, now.rest, isField)
   }
+}
+
+function holdsUndeclared(table: TypeTable, option: Option, seen = new Set<Option>()): boolean {
+  if (typeof option === 'string' || seen.has(option)) return option === 'undeclared'
+  seen.add(option)
+  return [...option.fields.map(({ type }) => type), option.rest ?? [], option.key ?? []].some((ref) =>
+    optionsAt(table, ref).some((nested) => holdsUndeclared(table, nested, seen)),
+  )
 }
 
 function withBooleans<T extends Option>(options: readonly T[]): (T | string)[] {
