@@ -71,7 +71,8 @@ export function checkOf(table: TypeTable, replaced: readonly ReplacedField[] = [
         const option = tagged.get((value as Entries)[tag])
         if (option !== undefined) return option(value)
       }
-      if (simple.has(kind) || (kind === 'string' && words.has(value))) return undefined
+      // A lookup interns its text, and V8 pauses for 200 ms to grow its table to a million.
+      if (simple.has(kind) || (words.size > 0 && words.has(value))) return undefined
       if (value === undefined) return ' is missing'
       if (takesAny || value === omittedDefault) return undefined
       if (typeof value !== 'object' && kind !== 'string' && simple.has(literalOf(value as number)))
