@@ -174,6 +174,23 @@ for (const [name, wider, absent] of [
     t.same([values[0].v, values[1].v], [['a', 'b'], absent])
   })
 
+t.test('so does one among the further items of a tuple', async (t) => {
+  const place = inMemory()
+  const words = text.transform((each) => each.split(' '))
+  const ending = (rest: z.ZodType) => holding('event', z.tuple([z.int()], rest), output)
+  await deploy(ending(words), place, [1, 'a b'])
+  await deploy(ending(words.nullable()), place, [2, null])
+  await t.rejects(read(ending(words), place), refusal(/declare its output/))
+})
+
+t.test('a refusal names the replaced field, and not another option of its union', async (t) => {
+  const place = inMemory()
+  const naming = (name: string) =>
+    holding('event', z.union([z.object({ p: z.array(text) }), z.object({ [name]: text.optional() })]))
+  await deploy(naming('p'), place, { p: 'a' })
+  await t.rejects(read(naming('q'), place), refusal(/r\.v\.p is stored, and the schema has replaced it/))
+})
+
 const sizeOf = text.transform((each) => each.length)
 const hidden: Record<string, readonly [(output: z.ZodType) => z.ZodType, z.ZodType, object]> = {
   'takes over a stored entry': [

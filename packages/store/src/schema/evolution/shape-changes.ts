@@ -95,7 +95,7 @@ function nestedIn(shape: Shape): readonly Shape[] {
   if (hasKey(shape, 'fields')) return shape.fields.map(([, field]) => field)
   if (hasKey(shape, 'array')) return [shape.array]
   if (hasKey(shape, 'record')) return [shape.record]
-  if (hasKey(shape, 'tuple')) return shape.tuple
+  if (hasKey(shape, 'tuple')) return shape.tuple.concat(shape.rest ?? [])
   return hasKey(shape, 'union') ? shape.union : []
 }
 

@@ -35,6 +35,8 @@ export const normalizers: Readonly<Record<string, (text: string) => string>> = {
   ),
 }
 
+const isReplaced = ' is stored, and the schema has replaced it'
+
 type Entries = Readonly<Record<string, unknown>>
 
 /**
@@ -85,7 +87,8 @@ export function checkOf(table: TypeTable, replaced: readonly ReplacedField[] = [
         ;(best ??= []).push({ problem, fields: option.fields ?? [] })
       }
       if (best === undefined) return mismatches.getOrInsertComputed(kind, mismatchOf)
-      if (best.length === 1) return best[0]!.problem
+      const certain = best.length === 1 ? best[0] : best.find(({ problem }) => problem.endsWith(isReplaced))
+      if (certain !== undefined) return certain.problem
       const scores = best.map(({ fields }) => likeness(fields, value as Entries))
       return best[scores.indexOf(Math.max(...scores))]!.problem
     }
@@ -126,11 +129,7 @@ export function checkOf(table: TypeTable, replaced: readonly ReplacedField[] = [
       .map((field) => ofField(field, names))
     for (const { within, name } of replaced)
       if (within === signatureOf(container))
-        checks.push((value) =>
-          Object.hasOwn(value as Entries, name)
-            ? `.${name} is stored, and the schema has replaced it`
-            : undefined,
-        )
+        checks.push((value) => (Object.hasOwn(value as Entries, name) ? `.${name}${isReplaced}` : undefined))
     if (container.rest !== undefined || container.kind === 'array') checks.push(ofRest(container, names))
     if (checks.length === 1) return checks[0]!
     return (value) => {
