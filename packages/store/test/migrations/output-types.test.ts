@@ -191,6 +191,15 @@ t.test('a refusal names the replaced field, and not another option of its union'
   await t.rejects(read(naming('q'), place), refusal(/r\.v\.p is stored, and the schema has replaced it/))
 })
 
+t.test('a record of undeclared outputs asks for a pipe when it gains a required key', async (t) => {
+  const place = inMemory()
+  const words = text.transform((each) => each.split(' '))
+  const by = (keys: string[]) => holding('table', z.record(z.enum(keys), words), output)
+  await deploy(by(['en']), place, { en: 'a b' })
+  await t.rejects(read(by(['en', 'de']), place), refusal(/declare its output/))
+  t.same(await read(by(['en']), place), [{ en: ['a', 'b'] }])
+})
+
 const sizeOf = text.transform((each) => each.length)
 const hidden: Record<string, readonly [(output: z.ZodType) => z.ZodType, z.ZodType, object]> = {
   'takes over a stored entry': [

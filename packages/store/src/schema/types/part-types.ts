@@ -60,7 +60,7 @@ function conversionsIn(root: Schema): {
 } {
   const found = { pipes: [] as string[], transforms: {} as Record<string, string> }
   const seen = new Set<Schema>()
-  /** @param keys - the inputs of a record's key, each of which a stored record has an output for */
+  /** @param keys - the required keys of the records around it, for each of which a stored record has an output */
   const visit = (schema: Schema, path: string, keys: string): void => {
     const def = defOf(schema)
     if (def.type === 'transform')
@@ -68,11 +68,10 @@ function conversionsIn(root: Schema): {
     else if (def.type === 'pipe' && defOf(def.out).type !== 'transform') found.pipes.push(path)
     if (seen.has(schema)) return
     seen.add(schema)
-    for (const [step, child] of childrenOf(schema)) {
-      const isKey = def.type === 'record' && def.partial !== true && step === 'key'
-      const inputs = isKey ? [...(child._zod.values ?? [])].join() : keys
+    const isComplete = def.type === 'record' && def.partial !== true
+    const inputs = isComplete ? keys + [...(def.keyType._zod.values ?? [])].join() : keys
+    for (const [step, child] of childrenOf(schema))
       visit(child, step === undefined ? path : `${path}.${step}`, inputs)
-    }
   }
   visit(root, '', '')
   return found

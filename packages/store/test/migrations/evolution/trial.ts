@@ -45,7 +45,7 @@ export interface Plan {
 
 /** What a deployment after the first has met. */
 export interface Outcome {
-  /** Undefined after another release, whose dry run has other rules, and where a snapshot decides. */
+  /** Undefined after another release, whose dry run has other rules, and where a later write or snapshot decides. */
   readonly isDryRunOk: boolean | undefined
   readonly keepsLayout: boolean
   readonly refusal: string | undefined
@@ -222,7 +222,9 @@ export async function outcomesOf(
 }
 
 /** A dry run also lists the events that break a rule, which a start does not check. */
-function wouldOpen({ problems, rejected, rows, events }: Store.DryRunReport): boolean | undefined {
+function wouldOpen({ offset, problems, rejected, rows, events }: Store.DryRunReport): boolean | undefined {
+  // An empty store opens with any definition, but the dry run expects a write before that.
+  if (offset === 0) return undefined
   // It judges the next snapshot, which omits a default that an earlier record has spelled out.
   if (rows.some(({ message }) => /had the default .*, which was removed/.test(message))) return undefined
   const misfits = events?.listed.filter(({ message }) => !message.includes('the schema rejects')) ?? []
