@@ -207,6 +207,11 @@ const hidden: Record<string, readonly [(output: z.ZodType) => z.ZodType, z.ZodTy
     z.looseObject({}),
     { size: ['large'] },
   ],
+  'stands beside a changed option': [
+    (size) => z.union([z.object({ name: z.literal('none') }), size]),
+    z.union([z.object({ name: text }), sizeOf]),
+    { name: 'ann' },
+  ],
   'would let a value pass as another option': [
     (size) => z.union([z.object({ name: text, size }), z.object({ name: z.literal('none') })]),
     z.union([z.object({ name: text, size: sizeOf }), z.object({ name: text })]),

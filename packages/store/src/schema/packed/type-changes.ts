@@ -28,13 +28,14 @@ export interface TypeChange {
 export function typeChangeOf(was: TypeTable, now: TypeTable): TypeChange {
   const strict = new Comparison(was, now, false)
   const problem = strict.ofTypes(0, 0)
-  if (problem === undefined) return { problem, isHarmless: true, replaced: [], losesType: strict.losesType }
+  if (problem === undefined)
+    return { problem, isHarmless: true, replaced: [], losesType: strict.losesType || strict.hidesMisfit }
   const lenient = new Comparison(was, now, true)
   const misread = lenient.ofTypes(0, 0)
   const isHarmless =
     misread === undefined &&
     (!lenient.dropsRequired || new Comparison(now, was, false).ofTypes(0, 0) === undefined)
-  const losesType = lenient.losesType || strict.mayChangeOption
+  const losesType = lenient.losesType || strict.hidesMisfit
   return { problem: misread ?? problem, isHarmless, replaced: lenient.replaced, losesType }
 }
 
@@ -42,8 +43,8 @@ export function typeChangeOf(was: TypeTable, now: TypeTable): TypeChange {
 class Comparison {
   dropsRequired = false
   losesType = false
-  /** A value that no longer fits its option could pass as another, because of an undeclared output in that one. */
-  mayChangeOption = false
+  /** A value that no longer fits its option could pass as an undeclared output, or as an option that holds one. */
+  hidesMisfit = false
   readonly replaced: ReplacedField[] = []
   readonly #was: TypeTable
   readonly #now: TypeTable
@@ -73,21 +74,14 @@ class Comparison {
   #ofOptions(was: TypeRef, now: TypeRef, allowsAbsence: boolean): string | undefined {
     const before = optionsAt(this.#was, was)
     const after = optionsAt(this.#now, now)
-    const problems = withBooleans(before).map((option) => {
-      this.losesType ||=
-        option !== 'undeclared' &&
-        after.includes('undeclared') &&
-        !after.some(
-          (other) =>
-            other !== 'undeclared' &&
-            (includes(other, option) || (typeof other !== 'string' && other.kind === kindOf(option))),
-        )
+    const declared = after.filter((option) => option !== 'undeclared')
+    const problemOf = (option: Option): string | undefined => {
       // Nothing is known about the output of a transform, so a later `.pipe(...)` is taken at its word.
-      if (option === 'undeclared' || after.some((other) => includes(other, option))) return undefined
+      if (option === 'undeclared' || declared.some((other) => includes(other, option))) return undefined
       if (option === 'undefined')
         return allowsAbsence ? undefined : ' was optional, and is now required or has a default'
       const isAlike = (other: Option): boolean => kindOf(other) === kindOf(option)
-      const alike = after.filter(isAlike)
+      const alike = declared.filter(isAlike)
       if (typeof option !== 'string' && alike.length > 0)
         return this.#ofUnion(
           option,
@@ -96,8 +90,11 @@ class Comparison {
         )
       if (this.#allowsOmissions && alike.some((other) => typeof other === 'string')) return undefined
       return ` changed from ${typeName(before)} to ${typeName(after)}`
-    })
-    return problems.find(Boolean)
+    }
+    const problem = withBooleans(before).map(problemOf).find(Boolean)
+    if (problem === undefined || declared.length === after.length) return problem
+    this.hidesMisfit = true
+    return undefined
   }
 
   /** Compares `was`, which is one of `siblings`, with the options of its kind. */
@@ -113,9 +110,6 @@ class Comparison {
     const problem = this.#ofContainers(was, likeliest)
     // With omissions, almost any other option would fit.
     if (problem === undefined || this.#allowsOmissions) return problem
-    this.mayChangeOption ||= possible.some(
-      (other) => other !== likeliest && holdsUndeclared(this.#now, other),
-    )
     const fits = (part: Container): boolean =>
       possible.some((other) => !areDisjoint(part, other) && this.#ofContainers(part, other) === undefined)
     // Each alternative of one field may belong to another option.
@@ -124,7 +118,9 @@ class Comparison {
       withBooleans(field.type).every((only) =>
         fits({ ...was, fields: was.fields.with(i, { ...field, type: [only] }) }),
       )
-    return fits(was) || was.fields.some(fitsWhenSplit) ? undefined : problem
+    if (fits(was) || was.fields.some(fitsWhenSplit)) return undefined
+    this.hidesMisfit ||= possible.some((other) => other !== likeliest && holdsUndeclared(this.#now, other))
+    return problem
   }
 
   #ofContainers(was: Container, now: Container): string | undefined {
