@@ -51,7 +51,7 @@ export function recordCheckOf(
 
 /** A short text that identifies a long one. */
 export function checksumOf(text: string): string {
-  return crc32(text).toString(36)
+  return crc32(Buffer.from(text)).toString(36)
 }
 
 function conversionsIn(root: Schema): {

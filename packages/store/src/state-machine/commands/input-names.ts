@@ -70,7 +70,7 @@ function summerOf(root: Shape, nameOf: (field: FieldShapes[number]) => string): 
 
 function ofObject(names: readonly string[], fields: readonly Summer[]): Summer {
   const checksums = [0]
-  for (const name of names) checksums.push(crc32(JSON.stringify(name), checksums.at(-1)))
+  for (const name of names) checksums.push(crc32(Buffer.from(JSON.stringify(name)), checksums.at(-1)))
   return ifArray((from, before) => {
     const count = from.array()
     let sum = (Math.imul(before, 31) + checksums[count]!) | 0
