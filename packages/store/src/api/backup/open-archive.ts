@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import { makeTemporaryDirectory, removeTemporaryDirectory } from '@quorate/log/internal'
 import { type Manifest, segmentsOf, unknownHash } from '../../features/archive/format/documents.ts'
+import { singleName } from '../../features/archive/format/names.ts'
 import { ArchiveObjects, ifDamaged } from '../../features/archive/objects.ts'
 import { basesFor } from '../../features/archive/planner.ts'
 import { contentsOf } from '../../features/archive/read/base-contents.ts'
@@ -31,8 +32,6 @@ import { openBackup, type RestoreSource, type RestoreSourceOptions } from './res
 type Options = RestoreSourceOptions & Pick<ValidOptions, 'clock' | 'random' | 'logger'>
 
 const maxListedErasures = 10_000
-const headLost =
-  "the archive's head is missing or damaged, so its last writes may be ones that a rollback has undone"
 
 const replayFailures: ReadonlySet<string | undefined> = new Set([
   'STORE_SNAPSHOT_INVALID',
@@ -90,6 +89,7 @@ export async function openArchive<D extends Definition>(
       await using spool = new Spool(scratchPlace(), logger)
       const route = await findRoute(objects, base, destination, spool, onRead)
       const point = { lineage: lineage.id, offset: route.point.offset, timeMs: route.point.timeMs }
+      const headLost = `the archive's head is missing or damaged (${singleName('heads', lineage.id)}), so its last writes may be ones that a rollback has undone`
       const [doubt] = lineage.head === undefined ? [{ message: headLost }] : route.warnings
       if (doubt !== undefined && until.offset === undefined) {
         // The damage to a newer base is not the reason.
