@@ -80,7 +80,12 @@ function replacedStores(database: Database): void {
 
       await restarted.close()
       await using stranger = await serve('b')
-      await t.rejects(client.read.echo({ bytes: 1 }), { message: /belongs to another store/ })
+      // After two short connections, the transport pauses before the next.
+      await until(async () => {
+        const outcome = await client.read.echo({ bytes: 1 }).catch((error: unknown) => error)
+        if (!(outcome instanceof Error)) throw new Error('the other store has responded')
+        return outcome.message.includes('belongs to another store')
+      })
       t.ok(client.warnings.includes('STORE_CLUSTER_SPLIT'))
 
       await stranger.close()
