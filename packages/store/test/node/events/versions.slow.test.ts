@@ -228,9 +228,7 @@ t.test('a rewrite adds tags and keeps everything else; only a higher tagsVersion
     first,
     {},
     { Deposited: (_: Any, { offset }: Any) => void seen.push(offset) } as Any,
-    {
-      rebuildOn: 'version',
-    },
+    { version: 0, rebuildOn: 'version' },
   )
   const deposit = (store: Any) =>
     store.execute.deposit({ account: 'ann', cents: 1 }, { idempotencyKey: 'k', metadata: { by: 'x' } })
@@ -337,17 +335,6 @@ t.test('projections and subscribers see where commands end', async (t) => {
   )
 })
 
-t.test('a projection without a version gets a warning, whatever its handlers look like', async (t) => {
-  const warnings = captureWarnings(t)
-  await using store: Any = await openStore(first, { path: t.testdir(), history })
-  const handler = (_tx: Any) => undefined
-  const handlers = { Deposited: (tx: Any, _event: Any) => handler(tx) } as Any
-  await store.project(projection('declared', first, {}, handlers, { version: 1 }))
-  await store.project(projection('wrapped', first, {}, handlers))
-  await until(() => warnings.length > 0)
-  t.match(warnings, [{ code: 'STORE_VERSION_UNDECLARED', message: /wrapped has/ }])
-})
-
 t.test('a projection is built again when its event gains a field', async (t) => {
   const path = t.testdir()
   const seen: unknown[] = []
@@ -357,7 +344,7 @@ t.test('a projection is built again when its event gains a field', async (t) => 
     await using store: Any = await openStore(definition, { path, history })
     if (store.offset === 0) await store.execute.withdraw({ account: 'ann', cents: 1 })
     await (
-      await store.project(projection('fees', definition, {}, handlers, { rebuildOn: 'version' }))
+      await store.project(projection('fees', definition, {}, handlers, { version: 0, rebuildOn: 'version' }))
     ).reached(1)
   }
   t.same(seen, [undefined, 5])
