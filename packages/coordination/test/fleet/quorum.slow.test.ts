@@ -112,22 +112,22 @@ t.test('a restore ends every session, and no unit starts for a session timeout',
   }
 })
 
-t.test('a member and a router start again if the store comes back on an empty directory', async (t) => {
+t.test('a member and a router start again if the store comes back from an earlier backup', async (t) => {
   const { even } = planes(2_000)
   const path = t.testdir()
   const network = memoryNetwork()
   const { options, active } = recorder()
   const errors: unknown[] = []
   const logger = { ...silentLogger, error: (fields: object) => void errors.push(fields) }
-  const open = (name: string) =>
-    openStore(even, {
-      path: `${path}/${name}`,
-      id: 1,
-      peers: { 1: 'one' },
-      transport: network.transport('one'),
-      logger,
-    })
-  const first = await open('first')
+  const at = (name: string) => ({
+    path: `${path}/${name}`,
+    id: 1,
+    peers: { 1: 'one' },
+    transport: network.transport('one'),
+    logger,
+  })
+  const first = await openStore(even, at('first'))
+  await backupStore(first, `${path}/backup`)
   await using client = connectStore(even, { peers: ['one'], transport: network.transport('client'), logger })
   await using _ = await joinFleet(client, 'workers', { ...options('a'), closeTimeoutMs: 0 })
   await first.execute.add({ ids: ['old-1', 'old-2', 'old-3', 'old-4'] })
@@ -135,7 +135,7 @@ t.test('a member and a router start again if the store comes back on an empty di
   const router = client.changes({ tables: ['workers.units'] })[Symbol.asyncIterator]()
   await router.next()
   await first.close()
-  await using second = await open('second')
+  await using second = await restoreStore(even, `${path}/backup`, at('second'))
   await second.execute.add({ ids: ['new'] })
   await until(() => String(active()) === 'new@a')
   await second.execute.add({ ids: Array.from({ length: first.offset }, (_, index) => `more-${index}`) })
