@@ -201,7 +201,7 @@ export class TransactionCaller {
     const tags = new TagWriter(engine.events, taggers)
     if (before.storesTags) tags.add(engine.events.written(records, before.state.offset), state.offset)
     const { metadata } = metadataOf(before, decision, call)
-    const receipts = hashes?.flatMap((each) => receiptsOf(each, answer)) ?? []
+    const receipts = receiptsOf(hashes ?? [], answer)
     const hasHistory = tags.length + metadata.length + receipts.length > 0
     const history = hasHistory
       ? { metadata, receipts, ...(tags.length > 0 && { tags: tags.take() }) }

@@ -50,7 +50,7 @@ export class TransactionHistory {
   /** The hashes under which a key is looked up and stored. Release 0.13 stored the anonymous one also with an authorization. */
   hashesOf(command: string, input: Uint8Array, { idempotencyKey }: Call): CallHashes[] | undefined {
     if (idempotencyKey === undefined) return undefined
-    return principalsOfNodes(false).map((principal) => hashesOf([principal, command, idempotencyKey], input))
+    return hashesOf(principalsOfNodes(false), command, idempotencyKey, input)
   }
 
   /** The result of an earlier call with the same key. @throws STORE_IDEMPOTENCY_MISMATCH, STORE_INDEX_FAILED */

@@ -149,8 +149,7 @@ export class CallChecks {
     if (bytes === undefined && hashes === undefined) return false
     batch.history ??= { metadata: [], receipts: [] }
     if (bytes !== undefined) batch.history.metadata.push({ after, until: state.offset, bytes })
-    if (hashes !== undefined)
-      batch.history.receipts.push(...hashes.flatMap((each) => receiptsOf(each, answer)))
+    if (hashes !== undefined) batch.history.receipts.push(...receiptsOf(hashes, answer))
     batch.answerBytes += (bytes?.length ?? 0) + (hashes?.length ?? 0) * (answer.length + 4 * hashBytes)
     return hashes !== undefined
   }
@@ -173,9 +172,7 @@ export class CallChecks {
     const { isFromNode, idempotencyKey, condition, erase } = options as Call
     const principals = isFromNode ? principalsOfNodes(hasAuthorization) : [onBehalfOf?.principal ?? anonymous]
     const hashes =
-      idempotencyKey === undefined
-        ? undefined
-        : principals.map((principal) => hashesOf([principal, command, idempotencyKey], input, erase))
+      idempotencyKey === undefined ? undefined : hashesOf(principals, command, idempotencyKey, input, erase)
     return new CheckedOptions(clock.now() + waitMs, condition?.after ?? 0, hashes)
   }
 }

@@ -52,8 +52,14 @@ export function principalsOfNodes(hasAuthorization: boolean): (string | null)[] 
   return hasAuthorization ? [null] : [anonymous, null]
 }
 
-/** @param name - the principal, the command and the idempotency key @param erase - counts as a part of the input */
-export function hashesOf(name: readonly (string | null)[], input: Uint8Array, erase?: Erase): CallHashes {
+/** The hashes of a call under each of `principals`. @param erase - counts as a part of the input */
+export function hashesOf(
+  principals: readonly (string | null)[],
+  command: string,
+  key: string,
+  input: Uint8Array,
+  erase?: Erase,
+): CallHashes[] {
   const sorted = inCanonicalOrder(input)
   const erased =
     erase &&
@@ -68,16 +74,22 @@ export function hashesOf(name: readonly (string | null)[], input: Uint8Array, er
     )
   const inputHashOf = (bytes: Uint8Array): Buffer => hashOf(erased ? Buffer.concat([bytes, erased]) : bytes)
   const isSorted = sorted === input || Buffer.compare(sorted, input) === 0
-  const digest = hash('sha256', JSON.stringify(name), 'binary')
-  return new CallHashes(digest, inputHashOf(input), isSorted ? undefined : inputHashOf(sorted))
+  const asSent = inputHashOf(input)
+  const asSorted = isSorted ? undefined : inputHashOf(sorted)
+  return principals.map(
+    (principal) =>
+      new CallHashes(hash('sha256', JSON.stringify([principal, command, key]), 'binary'), asSent, asSorted),
+  )
 }
 
 /** What to store for a call. The canonical hash gets a receipt of its own, because stored receipts have the hash of the input as sent. */
-export function receiptsOf({ key, input, sorted }: CallHashes, answer: Uint8Array): Receipt[] {
-  const receipt = { key, input, answer }
-  return sorted === undefined
-    ? [receipt]
-    : [receipt, { key: hashOf(key), input: sorted, answer: new Uint8Array() }]
+export function receiptsOf(hashes: readonly CallHashes[], answer: Uint8Array): Receipt[] {
+  const receipts: Receipt[] = []
+  for (const { key, input, sorted } of hashes) {
+    receipts.push({ key, input, answer })
+    if (sorted !== undefined) receipts.push({ key: hashOf(key), input: sorted, answer: new Uint8Array() })
+  }
+  return receipts
 }
 
 /** The result of an earlier call with the same idempotency key. @throws STORE_IDEMPOTENCY_MISMATCH, STORE_RESULT_PURGED */

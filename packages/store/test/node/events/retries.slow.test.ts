@@ -72,12 +72,12 @@ t.test('receipts keep the hashes of release 0.4', async (t) => {
   // [{ b: 2, a: 1 }]
   const sent = Buffer.from('9182a16202a16101', 'hex')
   const old = { key: sha('[null,"call","k"]'), input: sha(sent), answer: Buffer.of(7) }
-  const hashes = hashesOf([null, 'call', 'k'], sent)
+  const hashes = hashesOf([null], 'call', 'k', sent)
   t.same(receiptsOf(hashes, old.answer)[0], old)
   const index = {
     receipt: (key: Uint8Array) => (old.key.equals(key) ? { ...old, timeMs: 0, offset: 1 } : undefined),
   }
-  t.same(firstResult(index, [hashes], 0), old.answer)
+  t.same(firstResult(index, hashes, 0), old.answer)
 })
 
 const yearMs = 365 * 86_400_000
