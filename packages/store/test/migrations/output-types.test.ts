@@ -200,6 +200,13 @@ t.test('a record of undeclared outputs asks for a pipe when it gains a required 
   t.same(await read(by(['en']), place), [{ en: ['a', 'b'] }])
 })
 
+t.test('a changed rule accepts the absence of an optional field with a fallback', async (t) => {
+  const place = inMemory()
+  const around = (note: z.ZodString) => holding('table', z.object({ note: note.optional().catch('?') }))
+  await deploy(around(text), place, {})
+  t.same(await read(around(text.max(9)), place), [{}])
+})
+
 const sizeOf = text.transform((each) => each.length)
 const hidden: Record<string, readonly [(output: z.ZodType) => z.ZodType, z.ZodType, object]> = {
   'takes over a stored entry': [
