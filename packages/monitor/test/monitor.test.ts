@@ -224,7 +224,7 @@ t.test(
   async (t) => {
     for (const name of ['it\'s $(echo x) `a` \\ "b"\n*', '--help', 'plain']) {
       const { command } = action('', 'store rows', { key: [name] }, name)
-      const words = execFileSync('sh', ['-c', `quorate() { printf '%s\\0' "$@"; }; ${command}`], {
+      const words = execFileSync('bash', ['-c', `quorate() { printf '%s\\0' "$@"; }; ${command}`], {
         encoding: 'utf8',
       })
         .split('\0')
