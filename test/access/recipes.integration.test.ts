@@ -69,6 +69,9 @@ async function open(id: number, listen: string, backend: Backend, change?: (secu
     monitor,
     commandTimeoutMs: 30_000,
     logger: { ...silentLogger, warn },
+  }).catch(async (error: unknown) => {
+    await monitor.close()
+    throw error
   })
   const close = () => store.close().then(() => monitor.close())
   return { store, listen, forClients, monitor, warnings, [Symbol.asyncDispose]: close }
@@ -109,7 +112,7 @@ async function assertClosed(t: Test, { listen, forClients, monitor, warnings }: 
   t.same(warnings, [])
 }
 
-/** The options without which a node neither warns nor refuses the recipe's client or another node. */
+/** The options without which a node starts, and neither warns nor refuses the recipe's client or another node. */
 async function silentOmissions(backend: Backend, ofNodes: readonly string[]): Promise<string[]> {
   const silent = []
   for (const option of [
@@ -120,7 +123,16 @@ async function silentOmissions(backend: Backend, ofNodes: readonly string[]): Pr
     'store.authorization',
   ]) {
     const [part, name] = option.split('.') as [string, string]
-    await using node = await open(1, await freeAddress(), backend, (security) => delete security[part][name])
+    await using node = await open(
+      1,
+      await freeAddress(),
+      backend,
+      (security) => delete security[part][name],
+    ).catch((error: unknown) => {
+      if (errorCode(error) !== 'STORE_LISTENER_OPEN') throw error
+      return undefined
+    })
+    if (node === undefined) continue
     await node.store.execute.write(note)
     await using client = connectStore<Any>(definition, { peers: [node.forClients], ...as('prometheus') })
     await using peer = connectStore<Any>(definition, {
@@ -200,13 +212,16 @@ async function checkShared(t: Test, logOf: (options: Any) => unknown, env: objec
     await until(() => three.warnings.includes('STORE_PEER_UNTRUSTED'))
   }
   t.same(await silentOmissions(backend, ['nodes.transport']), ['store.authorization'])
-  for (const [change, warnings] of [
-    [({ nodes }: Any) => delete nodes.transport, ['STORE_LISTENER_OPEN']],
-    [({ nodes }: Any) => (nodes.transport = tcp()), []],
-    [(all: Any) => Object.assign(all, { nodes: {}, clients: {}, store: {}, monitor: {} }), []],
-  ] as const) {
+  await t.rejects(
+    open(1, await freeAddress(), backend, ({ nodes }) => delete nodes.transport),
+    { code: 'STORE_LISTENER_OPEN' },
+  )
+  for (const change of [
+    ({ nodes }: Any) => (nodes.transport = tcp({ secret: 'none' })),
+    (all: Any) => Object.assign(all, { nodes: {}, clients: {}, store: {}, monitor: {} }),
+  ]) {
     await using node = await open(1, await freeAddress(), backend, change)
-    t.same(node.warnings, warnings)
+    t.same(node.warnings, [])
   }
 }
 
@@ -227,9 +242,8 @@ t.test('on etcd', { skip: findEtcd() === undefined && noEtcd }, async (t) => {
   await using servers = await startEtcd()
   const { endpoints } = servers
   await checkShared(t, (options) => etcd({ ...options, endpoints }), { ETCD: endpoints.join() })
-  const warnings: object[] = []
-  const logger = { ...silentLogger, warn: (fields: object) => void warnings.push(fields) }
-  for (const tls of [{ authorities }, { authorities, ca: authorities }] as object[])
-    await etcd({ name: 'tls', endpoints, tls, logger }).close()
-  t.same(warnings, [{ code: 'STORE_OPTION_IGNORED', option: 'tls.authorities' }])
+  t.throws(
+    () => etcd({ name: 'tls', endpoints, tls: { authorities } as object }),
+    /tls.authorities is unknown/,
+  )
 })

@@ -40,6 +40,7 @@ const uses: ((secret: Any) => unknown)[] = [
       ),
   ]),
   (tls) => tcp({ tls }),
+  (secret) => tcp({ secret }),
   (credentials) => tcp({ tls: { credentials } }),
   (tls) => openMonitor({ port: 0, tls }),
   (pool) => postgresql({ pool, name: pool }),
@@ -110,6 +111,7 @@ t.test('no command prints a secret from a variable, a flag or a file', async (t)
   const file = `${directory}/config.yaml`
   for (const secret of texts) {
     for (const name of [
+      'QUORATE_SECRET',
       'TLS_KEY',
       'TLS_CERTIFICATE',
       'TLS_AUTHORITIES',

@@ -6,13 +6,16 @@ import type { TLSSocket } from 'node:tls'
 import { silentLogger, sleep, systemClock } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { type Monitor, openMonitor } from '@quorate/monitor'
-import { openStore } from '@quorate/store'
+import { connectStore, openStore } from '@quorate/store'
 import { makeAuthority } from '@quorate/testkit/authority'
 import { scramMechanism } from '@quorate/transport'
 import { tcp, type TlsCredentials, tlsFiles } from '@quorate/transport-tcp'
 import t, { type Test } from 'tap'
 import { captureWarnings } from '../../packages/store/test/support/warnings.ts'
 import type { Any } from '../../packages/store/src/schema/definition/any.ts'
+
+// Virtual time would pass while `tcp()` loads this module.
+await import('../../packages/transport-tcp/src/secret/derive.ts')
 
 const [ofNodes, ofClients] = await Promise.all([makeAuthority('Nodes'), makeAuthority('Clients')])
 const credentials = await ofNodes.issue({ name: 'node' })
@@ -23,7 +26,6 @@ const passwords = {
   mechanisms: [scramMechanism({ mechanism: 'SCRAM-SHA-256', credentialOf: () => undefined })],
 }
 const certificates = { identify: () => 'Node:any' }
-const authorization = { isAllowed: () => true, commandNeeds: () => [] }
 const listen = '127.0.0.1:0'
 const member = { id: 1, peers: { 1: await freeAddress() } }
 const echo = async (frame: Uint8Array) => frame
@@ -42,59 +44,7 @@ const open = (t: Test, options: object, ...listeners: object[]) =>
     },
   )
 
-const [isOpen, isIgnored] = ['STORE_LISTENER_OPEN', 'STORE_OPTION_IGNORED']
 const secured = { transport: encrypted, authentication: passwords }
-const cases: Record<string, [node: object, listeners: object[], ...codes: string[]]> = {
-  'a listener without the passwords': [{ ...member, ...secured }, [{}], isOpen],
-  'the same under an authorization': [{ ...member, ...secured, authorization }, [{}], isOpen],
-  'a listener with optional certificates': [
-    { ...member, transport: encrypted, authentication: certificates },
-    [{}],
-    isOpen,
-  ],
-  'a second listener of a single node': [{}, [secured, {}], isOpen],
-  "the nodes' own listener": [member, [secured], isOpen],
-  'tls in a listener': [{}, [{ tls }], isIgnored],
-  'authorization in a listener': [{}, [{ ...secured, authorization }], isIgnored],
-  'mechanisms in a listener': [{}, [passwords], isIgnored],
-  'nodeOf in authentication': [
-    { ...member, authentication: { ...passwords, nodeOf: () => 1 } },
-    [],
-    isIgnored,
-  ],
-  'identify in authorization': [
-    { ...member, authorization: { ...authorization, ...certificates } },
-    [],
-    isIgnored,
-  ],
-  'users beside the mechanisms': [{}, [{ authentication: { ...passwords, credentials: new Map() } }]],
-  'an empty list of mechanisms in a listener': [{}, [{ saslMechanisms: [] }]],
-  'no security': [member, [{}]],
-  'only encryption': [{ ...member, transport: encrypted }, [{}]],
-  'mutual TLS without passwords': [{ ...member, transport: mutual, authentication: certificates }, [{}]],
-  'certificates at one listener, and passwords at another': [{ ...member, transport: mutual }, [{}, secured]],
-  'a listener that is open on purpose': [{ ...member, ...secured }, [{ transport: encrypted }]],
-  'nodes on a private network': [{ ...member, transport: tcp() }, [secured]],
-  'an observer that does not listen': [{ peers: member.peers }, [secured]],
-  'one object in both places': [{ ...member, ...secured, authorization }, [{ ...secured, authorization }]],
-  "a program's own keys": [{}, [{ name: 'a', tls: undefined }, { tls, transport: mutual }, { ssl: false }]],
-}
-for (const [name, [node, listeners, ...expected]] of Object.entries(cases))
-  t.test(`${name}: ${expected[0] ?? 'no warning'}`, async (t) => {
-    const warnings = captureWarnings(t)
-    await using _ = await open(t, node, ...listeners)
-    t.same(
-      warnings.map(({ code }) => code),
-      expected,
-    )
-    for (const { message } of warnings) t.match(message, /127\.0\.0\.1:\d/)
-  })
-
-t.test('the way to declare an open listener keeps its TLS', async (t) => {
-  const warnings = captureWarnings(t)
-  await using _ = await open(t, { ...member, ...secured }, {})
-  t.match(warnings, [{ message: /on purpose, repeat the node's `transport`/ }])
-})
 
 t.test('an unusable renewal is a warning without a logger, and a usable one is none', async (t) => {
   const codes = codesOf(t)
@@ -119,6 +69,15 @@ t.test('an unusable renewal is a warning without a logger, and a usable one is n
   t.same(codes(), ['TRANSPORT_RENEWAL_FAILED'])
 })
 
+t.test('a store without a logger warns of a client that still lacks the secret', async (t) => {
+  const codes = codesOf(t)
+  process.env['QUORATE_SECRET'] = `${'a1'.repeat(32)},none`
+  await using _ = await open(t, member).finally(() => delete process.env['QUORATE_SECRET'])
+  await using client = connectStore({}, { peers: member.peers })
+  await client.view()
+  t.same(codes(), ['TRANSPORT_PEER_WITHOUT_SECRET'])
+})
+
 for (const limit of ['maxConnections', 'maxConnectionsPerAddress'])
   t.test(`a listener warns when it closes connections at ${limit}`, async (t) => {
     const codes = codesOf(t)
@@ -128,21 +87,6 @@ for (const limit of ['maxConnections', 'maxConnectionsPerAddress'])
     for (let count = 0; count < 2; count++) await t.rejects(tcp().connect(listener.address))
     t.same(codes(), ['TRANSPORT_LISTENER_FULL'])
   })
-
-t.test('NODE_TLS_REJECT_UNAUTHORIZED=0 is a warning where it has an effect', async (t) => {
-  const codes = codesOf(t)
-  t.teardown(() => delete process.env['NODE_TLS_REJECT_UNAUTHORIZED'])
-  for (const [value, options, expected] of [
-    ['1', { tls }, []],
-    ['0', {}, []],
-    ['0', { tls }, ['TRANSPORT_TLS_UNVERIFIED']],
-  ] as const) {
-    process.env['NODE_TLS_REJECT_UNAUTHORIZED'] = value
-    await using listener = await tcp(options).listen(listen, echo)
-    await using _ = await tcp(options).connect(listener.address)
-    t.same(codes(), expected)
-  }
-})
 
 const trustsBoth = {
   credentials: { ...credentials, authorities: `${ofNodes.certificate}\n${ofClients.certificate}` },
@@ -220,18 +164,11 @@ t.test('the console takes only a string from identify', async (t) => {
     t.equal(await statusOf(monitor, credentials), 401)
 })
 
-const { authorities, ...own } = credentials
+const { authorities: _, ...own } = credentials
 const ofMonitors: Record<string, [tls: Any, listeners: object[], status: number, ...codes: string[]]> = {
   'another transport and a client listener': [tls, [secured], 200, 'STORE_MONITOR_UNCHECKED'],
-  'another transport alone': [{ credentials, requireClientCertificate: true }, [], 200],
-  'no authorities': [{ credentials: own, requireClientCertificate: false }, [secured], 401],
-  'misplaced options': [
-    { credentials: own, authorities, requireClientCertificate: true },
-    [secured],
-    401,
-    isIgnored,
-    isIgnored,
-  ],
+  'another transport alone': [tls, [], 200],
+  'no authorities': [{ credentials: own }, [secured], 401],
 }
 for (const [name, [given, listeners, ...expected]] of Object.entries(ofMonitors))
   t.test(`a monitor with ${name}`, async (t) => {

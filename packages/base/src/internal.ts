@@ -7,7 +7,7 @@ export { expiresSoon } from './expires-soon.ts'
 export { isInstance } from './is-instance.ts'
 export { isPlainObject } from './is-plain-object.ts'
 export { kindOf } from './kind-of.ts'
-export { onlyOptions } from './only-options.ts'
+export { namesOf, onlyOptions } from './only-options.ts'
 export { defer } from './real-timers.ts'
 export { errorMessage, errorText, inspected, propertyOf } from './thrown-text.ts'
 export { processWarnings, warningLogger } from './warning-logger.ts'
@@ -18,6 +18,14 @@ export { TransferPace } from './transfer-pace.ts'
 export { overlapsSnapshots } from './overlaps-snapshots.ts'
 export { type QuorumHooks, quorumHooks } from './quorum-hooks.ts'
 export { redact, redactMessage } from './redact.ts'
+export {
+  asSecretMismatch,
+  secretMismatchOf,
+  type SecretMode,
+  secretMode,
+  secretModeOf,
+} from './secret-mode.ts'
+export { assertSecurityInPlace } from './security-in-place.ts'
 export { type TlsTraits, tlsTraits, tlsTraitsOf } from './tls-traits.ts'
 export { type Closers, closers } from './closers.ts'
 export { NewestValue } from './newest-value.ts'

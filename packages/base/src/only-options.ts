@@ -17,6 +17,11 @@ export function onlyOptions(caller: string, options: unknown, names: readonly st
     if (!names.includes(name)) throw refusal(caller, `unknown option '${name}'`, names)
 }
 
+/** The names of all options, for {@link onlyOptions}. The compiler reports one that is missing from `names`. */
+export function namesOf<Options>(names: Readonly<Record<keyof Options & string, true>>): readonly string[] {
+  return Object.keys(names)
+}
+
 function refusal(caller: string, problem: string, names: readonly string[]): TypeError {
   return new TypeError(`${caller}: ${problem}; expected { ${names.join(', ')} }`)
 }

@@ -1,5 +1,5 @@
 import { type Clock, type Logger, type Random, systemClock, systemRandom } from '@quorate/base'
-import { guardedMetrics, randomId, warningLogger } from '@quorate/base/internal'
+import { guardedMetrics, onlyOptions, randomId, warningLogger } from '@quorate/base/internal'
 import { openStore, type StoreOptions } from '@quorate/store'
 import { z } from 'zod'
 import type { Cluster } from './cluster.ts'
@@ -93,7 +93,10 @@ async function openRecords(
     throw new TypeError(
       'joinCluster: the store has no barrier, so sync() could not wait; pass the result of partOf',
     )
-  if (given !== undefined) return { store: given, release: async () => undefined }
+  if (given !== undefined) {
+    onlyOptions('joinCluster', where, ['store', 'clock', 'random', 'logger', 'metrics'])
+    return { store: given, release: async () => undefined }
+  }
   const store = await openStore(coordination, options)
   return { store, release: () => store.close() }
 }

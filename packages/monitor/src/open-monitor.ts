@@ -40,7 +40,10 @@ const schema = z.strictObject({
   allowedHosts: z.array(z.string().min(1)).optional(),
   console: z.boolean().optional(),
   tls: z
-    .looseObject({ credentials: z.custom((given) => given !== undefined && given !== null, 'is required') })
+    .strictObject({
+      credentials: z.custom((given) => given !== undefined && given !== null, 'is required'),
+      minVersion: z.enum(['TLSv1.2', 'TLSv1.3']).optional(),
+    })
     .optional(),
 })
 
@@ -152,16 +155,5 @@ function requiredSecurity(
       { code: 'STORE_MONITOR_UNCHECKED', address },
       `the monitor at ${address} applies the \`identify\` of ${unchecked.listen ?? 'the nodes'} to every certificate of its own \`authorities\`; give that listener \`tcp({ tls })\`, or give the monitor no \`authorities\``,
     )
-  const ignored = {
-    authorities: credentials?.authorities === undefined && 'move it into `tls.credentials`',
-    requireClientCertificate:
-      security.passwords !== undefined && 'a password alone is a login there, so remove it',
-  }
-  for (const [name, remedy] of Object.entries(ignored))
-    if (remedy && tls && Reflect.get(tls, name))
-      store.logger.warn(
-        { code: 'STORE_OPTION_IGNORED', option: `tls.${name}`, address },
-        `the monitor at ${address} ignores \`tls.${name}\`; ${remedy}`,
-      )
   return security
 }

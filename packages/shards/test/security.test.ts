@@ -1,8 +1,17 @@
 // Virtual time.
 import { silentLogger, systemClock, systemRandom } from '@quorate/base'
-import { tlsTraits } from '@quorate/base/internal'
+import { secretMode, tlsTraits } from '@quorate/base/internal'
 import { openStore } from '@quorate/store'
-import { type Api, rpcClient, scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
+import {
+  type Api,
+  rpcClient,
+  scramCredential,
+  scramLogin,
+  scramMechanism,
+  type Transport,
+} from '@quorate/transport'
+import { tcp } from '@quorate/transport-tcp'
+import { tcpWithVariable } from '@quorate/transport-tcp/internal'
 import t from 'tap'
 import { roomApi } from '../src/protocol/command-apis.ts'
 import { replicationApis } from '../src/protocol/replication-apis.ts'
@@ -30,6 +39,7 @@ const secured = {
       rights[principal]?.includes(`${operation} ${resourceName}`) === true,
   },
 }
+const isOpen = { code: 'SHARD_LISTENER_OPEN' }
 const denied = { code: 'SHARD_NOT_AUTHORIZED' }
 
 t.test('each request needs its right, and no right of a client allows replication', async (t) => {
@@ -65,7 +75,7 @@ t.test('a command needs the right to write, and a query the right to read', asyn
   await t.rejects(raw.request(roomApi, null), { code: 'RPC_NOT_AUTHORIZED' })
 })
 
-t.test('a server warns if it is less secured than its store, and refuses half of the options', async (t) => {
+t.test('a server is refused if it is less secured than its store, or has half of the options', async (t) => {
   const cluster = await Cluster.open(t, { ids: [11], assignments: [] })
   t.strictSame(cluster.codes, [])
   const transport = cluster.network.transport('other')
@@ -78,39 +88,50 @@ t.test('a server warns if it is less secured than its store, and refuses half of
   })
   await cluster.launch(12, { store, ...secured })
   t.strictSame(cluster.codes, [])
-  await cluster.launch(13, { store })
-  t.strictSame(cluster.codes, ['SHARD_LISTENER_OPEN'])
+  await t.rejects(cluster.launch(13, { store }), isOpen)
   for (const half of [{ authentication }, { authorization: secured.authorization }])
     await t.rejects(cluster.launch(14, half), /need each other/)
   await t.rejects(cluster.launch(14, { listen: '0.0.0.0:1' }), /advertised must give/)
   await t.rejects(cluster.launch(14, { tls: {} } as never), /tls is unknown/)
+  const misplaced = { ...secured, authentication: { ...authentication, transport } }
+  await t.rejects(cluster.launch(14, misplaced), /`authentication.transport` has no effect/)
 })
 
-t.test('a server warns if it lacks the TLS of its store, or admits every client of that TLS', async (t) => {
-  const cluster = await Cluster.open(t, { ids: [], assignments: [] })
-  const withTls = (requiresCertificate: boolean) =>
-    Object.assign(cluster.network.transport('other'), { [tlsTraits]: { requiresCertificate } })
-  const cases = [
-    [true, true, 0],
-    [true, false, 1],
-    [false, false, 1],
-    [false, undefined, 1],
-  ] as const
-  for (const [index, [ofStore, ofServer, count]] of cases.entries()) {
-    await using store = await openStore(metadata, {
-      peers: { 1: 'controller:1' },
-      transport: withTls(ofStore),
-      logger: silentLogger,
-    })
-    const own =
-      ofServer === undefined
-        ? { transport: undefined as never, listen: '127.0.0.1:0' }
-        : { transport: withTls(ofServer) }
-    await cluster.launch(11 + index, { store, ...own })
-    t.strictSame(
-      cluster.warnings.splice(0).map(({ code }) => code),
-      Array(count).fill('SHARD_LISTENER_OPEN'),
-    )
-    await cluster.stop(11 + index)
-  }
-})
+t.test(
+  'a server is refused if it lacks the TLS or the secret of its store, or admits every client of that TLS',
+  async (t) => {
+    const cluster = await Cluster.open(t, { ids: [], assignments: [] })
+    const withTraits = (traits: object) => Object.assign(cluster.network.transport('other'), traits)
+    const [mutual, encrypted] = [true, false].map((requiresCertificate) => ({
+      [tlsTraits]: { requiresCertificate },
+    })) as [object, object]
+    const secret = { [secretMode]: { requiresSecret: true } }
+    const onTcp = (transport?: Transport) => ({ transport: transport as never, listen: '127.0.0.1:0' })
+    const cases = [
+      [mutual, { transport: withTraits(mutual) }, false],
+      [mutual, { transport: withTraits(secret) }, false],
+      [mutual, onTcp(tcp({ secret: 'none' })), false],
+      [mutual, onTcp(tcp()), true],
+      [mutual, { transport: withTraits(encrypted) }, true],
+      [encrypted, { transport: withTraits(encrypted) }, true],
+      [encrypted, onTcp(), true],
+      [secret, onTcp(), true],
+      [secret, { transport: withTraits({}) }, false],
+      [mutual, onTcp(tcpWithVariable({}, 'none')), true],
+    ] as const
+    for (const [index, [ofStore, own, isRefused]] of cases.entries()) {
+      await using store = await openStore(metadata, {
+        peers: { 1: 'controller:1' },
+        transport: withTraits(ofStore),
+        logger: silentLogger,
+      })
+      const launched = cluster.launch(11 + index, { store, ...own })
+      if (isRefused) await t.rejects(launched, isOpen, `case ${index}`)
+      else
+        await t.resolves(
+          launched.then(() => cluster.stop(11 + index)),
+          `case ${index}`,
+        )
+    }
+  },
+)

@@ -1,4 +1,5 @@
 import type { Cancel, Clock } from '@quorate/base'
+import { errorMessage } from '@quorate/base/internal'
 import { Refusal } from '@quorate/store'
 import { CoordinationError } from '../errors.ts'
 import { isPassing } from '../passing.ts'
@@ -139,7 +140,7 @@ export class Session {
       // The next renewal retries.
       if (!isPassing(error) && !this.#isClosed) this.#listener.failed?.(error)
       const silentMs = clock.now() - this.#answeredMs
-      if (silentMs >= this.#timeoutMs) this.#listener.unreachable?.(unreachable(silentMs))
+      if (silentMs >= this.#timeoutMs) this.#listener.unreachable?.(unreachable(silentMs, error))
     }
   }
 
@@ -173,12 +174,11 @@ function lost(): CoordinationError {
   )
 }
 
-function unreachable(silentMs: number): CoordinationError {
+function unreachable(silentMs: number, cause: unknown): CoordinationError {
   return new CoordinationError(
     'COORDINATION_UNREACHABLE',
-    `no leader has responded for ${silentMs} ms; check that a majority of the voters is running`,
-    {
-      silentMs,
-    },
+    `no leader has responded for ${Math.round(silentMs)} ms; check that a majority of the voters is running. The last failure: ${errorMessage(cause)}`,
+    { silentMs },
+    { cause },
   )
 }

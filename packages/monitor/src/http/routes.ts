@@ -12,6 +12,8 @@ export interface Served {
   isReady(): boolean
   /** Undefined if no client has to log in. */
   security(): HttpSecurity | undefined
+  /** Why the console's pages refuse a client that has not logged in, if they all do. */
+  consoleRefusal?(): string | undefined
   asset(path: string): Promise<Reply | undefined>
   /** Undefined while the node starts or stops. */
   running(): { readonly webConsole: WebConsole | undefined; metrics(): Promise<Reply> } | undefined
@@ -47,6 +49,8 @@ export function serveRoutes(options: HttpOptions, served: Served, logger: Logger
       logger.warn({ principal: viewer.principal, host: viewer.host, path }, 'denied an HTTP request')
       return { status: 403, body: 'reading metrics requires Describe on the cluster' }
     }
+    const refusal = isConsole && viewer.principal === undefined ? served.consoleRefusal?.() : undefined
+    if (refusal !== undefined) return { status: 403, body: refusal }
     if (node === undefined) return notRunning
     const isLive = request.method === 'GET' && headers.accept === 'text/event-stream'
     return isConsole ? (node.webConsole?.respond({ url, isLive, viewer }) ?? notFound) : node.metrics()

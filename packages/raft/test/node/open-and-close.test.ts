@@ -41,7 +41,7 @@ t.test('close abandons a snapshot, or the loading of one, that never ends', asyn
 })
 
 t.test(
-  'an id out of range is refused; likely mistakes that a release accepted cause a warning',
+  'an id out of range and an unknown option are refused, and an unintended observer causes a warning',
   async (t) => {
     const options = { ...memoryQuorum({ clock: manualClock() }).node(1), stateMachine }
     for (const id of [-2, maxNodeId + 1]) {
@@ -53,7 +53,8 @@ t.test(
       await openRaft({ ...options, logger, ...more }).close()
       return lines.join()
     }
-    t.match(await warningsOf({ fetchTimeout: 5 }), /unknown options: fetchTimeout/)
+    for (const unknown of [{ fetchTimeout: 5 }, { readLease: { duration: 5 } }])
+      await t.rejects(warningsOf(unknown), { code: 'RAFT_OPTIONS_INVALID', message: /is unknown/ })
     t.match(await warningsOf({ id: -1 }), /id -1 is an anonymous observer/)
     t.equal(await warningsOf({ id: anonymousObserver, joins: true }), '')
   },

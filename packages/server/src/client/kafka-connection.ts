@@ -50,6 +50,8 @@ export class KafkaConnection {
             cert: read(tls.certificate),
             key: read(tls.key),
             passphrase: tls.keyPassword,
+            // Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 would let any host pose as a broker.
+            rejectUnauthorized: true,
           })
     // The next read reports the error.
     this.#socket.on('error', () => undefined)

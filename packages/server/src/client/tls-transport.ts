@@ -32,7 +32,7 @@ export function tlsFromFiles(
     )
     const tls = { ...options, ...(minVersion && { minVersion }), credentials: tlsFiles(present) }
     // Creating a transport validates the credentials and opens nothing.
-    tcp({ tls })
+    tcp({ tls, secret: 'none' })
     return tls
   } catch (cause) {
     throw new ServerError(

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Random } from '@quorate/base'
-import type { Closers } from '@quorate/base/internal'
+import { type Closers, secretModeOf } from '@quorate/base/internal'
 import { type Broker, type BrokerOptions, openBroker } from '@quorate/broker'
 import type { KafkaServer } from '@quorate/kafka'
 import type { AclAuthorization } from './acl-authorization.ts'
@@ -43,6 +43,7 @@ export async function openBrokerRole(
     store,
     listeners: Array.from(listeners, ({ saslMechanisms = [], ...listener }) => ({
       ...listener,
+      trustedNetwork: listener.trustedNetwork ?? secretModeOf(network.transport)?.trustsNetwork,
       mechanisms: userMechanisms(saslMechanisms, () => store.image),
     })),
     ...(authorization && { authorization }),

@@ -1,7 +1,9 @@
 import type { Clock, Logger } from '@quorate/base'
+import { secretModeOf } from '@quorate/base/internal'
 import type { Controller } from '@quorate/controller'
 import type { Image } from '@quorate/store'
 import { certificatePrincipals } from '@quorate/transport'
+import { tcp } from '@quorate/transport-tcp'
 import type { Monitor } from '../http/monitor.ts'
 import type { AclAuthorization } from './acl-authorization.ts'
 import type { NodeOptions } from './options.ts'
@@ -37,12 +39,17 @@ export async function openHttp(
     isAllowed: authorization?.isAllowed ?? (() => true),
   }
   const { openMonitor } = await import('../http/monitor.ts')
-  const monitor = await openMonitor(http, {
-    isBroker: roles.includes('broker'),
-    security: isSecured || http.tls !== undefined ? security : undefined,
-    clock,
-    logger,
-  })
+  const trustedNetwork =
+    http.trustedNetwork ?? (secretModeOf(transport) ?? secretModeOf(tcp()))?.trustsNetwork
+  const monitor = await openMonitor(
+    { ...http, trustedNetwork },
+    {
+      isBroker: roles.includes('broker'),
+      security: isSecured || http.tls !== undefined ? security : undefined,
+      clock,
+      logger,
+    },
+  )
   logger.info({ address: monitor.address }, 'serving HTTP')
   return monitor
 }

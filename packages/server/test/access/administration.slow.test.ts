@@ -1,5 +1,4 @@
 // Virtual time.
-import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import t from 'tap'
 import * as embedded from '@quorate/controller'
@@ -10,16 +9,12 @@ import { run } from '../cli/quorate.ts'
 
 const directory = t.testdir({ password: 'pencil' })
 const address = await freeAddress()
-const warnings: object[] = []
-const misplaced: object = { authorization: {}, tls: undefined, superUsers: [], label: 'own' }
 const node = await openNode({
-  ...misplaced,
   path: `${directory}/node`,
   id: 1,
   clusterId: 'here',
   roles: ['controller'],
   controllers: { 1: address },
-  logger: { ...silentLogger, warn: (fields) => void warnings.push(fields) },
 })
 t.teardown(() => node.close())
 await node.ready()
@@ -28,10 +23,6 @@ const quorate = (line: string, ...more: string[]) =>
 const set = (bits: number) =>
   quorate(`users set al --mechanism SCRAM-SHA-${bits} --password-file`, `${directory}/password`)
 const quiet = { code: 0, stderr: /^$/ }
-
-t.test('a node warns of a security option that it ignores', async (t) => {
-  t.same(warnings, [{ code: 'STORE_OPTION_IGNORED', option: 'authorization', address }])
-})
 
 t.test('users remove leaves no credential, and users set names the one that it leaves', async (t) => {
   t.match(await set(256), quiet)

@@ -1,4 +1,5 @@
 import { execFile, spawn } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -7,12 +8,13 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { freePort } from '@quorate/base/testing'
 import { childNodeOptions, eventually } from '@quorate/testkit'
+import { makeAuthority } from '@quorate/testkit/authority'
 import t from 'tap'
 import { parseAllDocuments } from 'yaml'
 import { readIdentity } from '../../src/directory/identity.ts'
 import { run, start } from '../cli/quorate.ts'
 import { singleNode } from '../cli/single-node.ts'
-import { deployed, get } from './support.ts'
+import { deployed, get, skipWithout } from './support.ts'
 
 interface Container {
   readonly command: readonly string[]
@@ -55,8 +57,14 @@ const answers = (port: number, path: string): Promise<void> =>
   eventually(`${path} succeeds`, async () => (await get(`http://127.0.0.1:${port}${path}`)).status === 200)
 
 t.test("the StatefulSet's pods bootstrap once, and a replaced volume rejoins", async (t) => {
-  const root = t.testdir()
-  const env = install(root)
+  const { certificate, key, authorities } = await (await makeAuthority()).issue({ name: 'kafka' })
+  const root = t.testdir({
+    'tls.crt': certificate,
+    'tls.key': key,
+    'ca.crt': authorities,
+    password: 'open-sesame',
+  })
+  const env = { ...install(root), QUORATE_SECRET: randomBytes(32).toString('hex') }
   const ports: Record<string, number>[] = []
   for (const id of [0, 1, 2])
     ports[id] = { 9092: await freePort(), 9093: await freePort(), 9404: await freePort() }
@@ -68,7 +76,8 @@ t.test("the StatefulSet's pods bootstrap once, and a replaced volume rejoins", a
         /quorate-(\d)\.quorate\S+?:9093/g,
         (_, peer: string) => `127.0.0.1:${ports[+peer]!['9093']}`,
       )
-      .replaceAll(/quorate-\S+\.svc|0\.0\.0\.0/g, '127.0.0.1')
+      .replaceAll(/quorate-\S+\.svc/g, '127.0.0.1')
+      .replaceAll('/etc/quorate-tls', root)
       .replaceAll(/\b(?:9092|9093|9404)$/gm, (port) => String(ports[id]![port]))
       .replace('/var/lib/quorate', volume(id))
     mkdirSync(join(volume(id), 'lost+found'), { recursive: true })
@@ -80,7 +89,9 @@ t.test("the StatefulSet's pods bootstrap once, and a replaced volume rejoins", a
   }
   const ready = (id: number) => answers(ports[id]!['9404']!, container.readinessProbe.httpGet.path)
   const quorate = (id: number, ...args: string[]) =>
-    run([...args, '--bootstrap', `127.0.0.1:${ports[id]!['9093']}`])
+    start([...args, '--bootstrap', `127.0.0.1:${ports[id]!['9093']}`], {
+      env: { QUORATE_SECRET: env.QUORATE_SECRET },
+    }).outcome
   const identity = (id: number) => readIdentity(join(volume(id), 'data'))
   const now = Math.floor(Date.now() / 1_000)
 
@@ -89,6 +100,30 @@ t.test("the StatefulSet's pods bootstrap once, and a replaced volume rejoins", a
   await using third = startPod(2, now + 900)
   for (const id of [0, 1, 2]) await ready(id)
   t.equal((await quorate(0, 'topics', 'create', 'orders')).code, 0)
+
+  const stranger = await run(['topics', 'list', '--bootstrap', `127.0.0.1:${ports[0]!['9093']}`])
+  t.match(stranger, { code: 1, stdout: /^$/, stderr: /TRANSPORT_UNTRUSTED/ })
+  t.equal((await get(`http://127.0.0.1:${ports[0]!['9404']}/api/topics`)).status, 403)
+  t.equal((await quorate(0, 'users', 'set', 'app', '--password-file', join(root, 'password'))).code, 0)
+  await t.test('a Kafka client logs in', { skip: skipWithout('kcat') }, async (t) => {
+    const settings = [
+      'security.protocol=SASL_SSL',
+      'sasl.mechanism=SCRAM-SHA-512',
+      'sasl.username=app',
+      'sasl.password=open-sesame',
+      `ssl.ca.location=${root}/ca.crt`,
+      'ssl.endpoint.identification.algorithm=none',
+    ]
+    const list = [
+      '-L',
+      '-m',
+      '20',
+      '-b',
+      `127.0.0.1:${ports[0]!['9092']}`,
+      ...settings.flatMap((each) => ['-X', each]),
+    ]
+    t.match((await promisify(execFile)('kcat', list)).stdout, /topic "orders"/)
+  })
 
   t.equal(await second.stop('SIGTERM'), 0, 'SIGTERM reaches the node')
   const before = await identity(1)

@@ -102,8 +102,13 @@ export const mistakesWithOthers: Mistakes = {
     const node = await startBeside(cluster, 'encrypted', { id: 7, role: 'broker', more: tls })
     return {
       node: await logged(node, /does not speak TLS/),
-      others: await loggedByOthers(cluster, /speaks TLS/),
+      others: await loggedByOthers(cluster, /uses a secret or TLS/),
     }
+  },
+  'A node has a secret, and the others do not': async (cluster) => {
+    const more = `secret: ${'a1'.repeat(32)}\n`
+    const node = await startBeside(cluster, 'secretive', { id: 10, role: 'broker', more })
+    return { node: await logged(node, /same QUORATE_SECRET/) }
   },
   'A certificate has expired, or the clock of a machine is wrong': async (cluster) => {
     const port = await freePort()

@@ -5,7 +5,7 @@ import { makeAuthority } from '@quorate/testkit/authority'
 import t from 'tap'
 import { loadConfig } from '../../src/config/load-config.ts'
 import { exposedPaths } from '../../src/directory/exposed-paths.ts'
-import { listenersOf, openListeners } from '../../src/node/listeners.ts'
+import { listenersOf } from '../../src/node/listeners.ts'
 
 const text = `nodeId: 1
 roles: [controller, broker]
@@ -23,7 +23,7 @@ clientListeners:
     saslMechanisms: [SCRAM-SHA-512]
 `
 
-t.test('each listener has its own security, and what is left open is known', async (t) => {
+t.test('each listener has its own security, and exposed files are known', async (t) => {
   const authority = await makeAuthority()
   const node = await authority.issue({ name: 'node-1' })
   const directory = t.testdir({ 'node.yaml': text })
@@ -33,12 +33,6 @@ t.test('each listener has its own security, and what is left open is known', asy
     await writeFile(join(directory, name), pem, { mode: 0o600 })
   const config = await loadConfig(join(directory, 'node.yaml'))
 
-  t.same(openListeners(config), ['127.0.0.1:9094'])
-  t.same(
-    openListeners({ ...config, tls: undefined, clientListeners: [] }),
-    [],
-    'all are open: that is meant so',
-  )
   const { clientListeners, endPoints } = listenersOf(config, silentLogger)
   t.match(endPoints?.('127.0.0.1:9093'), [
     { name: 'SSL', port: 9093, securityProtocol: 1 },

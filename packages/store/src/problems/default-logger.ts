@@ -12,7 +12,11 @@ const raftCodes: ReadonlySet<string> = new Set([
 ])
 
 /** The warnings of the default transport and of the monitor's listener. */
-const transportCodes: ReadonlySet<string> = new Set(['TRANSPORT_LISTENER_FULL', 'TRANSPORT_RENEWAL_FAILED'])
+const transportCodes: ReadonlySet<string> = new Set([
+  'TRANSPORT_LISTENER_FULL',
+  'TRANSPORT_PEER_WITHOUT_SECRET',
+  'TRANSPORT_RENEWAL_FAILED',
+])
 
 /** The logger of a store or client that has none: it emits every warning or error with a code of the store as a process warning. */
 export function defaultLogger(clock: Clock): Logger {

@@ -7,7 +7,7 @@ import {
   type Random,
   sleep,
 } from '@quorate/base'
-import { errorMessage } from '@quorate/base/internal'
+import { errorMessage, secretMismatchOf } from '@quorate/base/internal'
 import { bounds, type Trouble } from './problem.ts'
 import type { Problems } from './problems.ts'
 
@@ -50,7 +50,7 @@ interface Failures {
 
 /**
  * The one way in which background work retries. It backs off, and logs the first failure. At the first failure after its bound,
- * it warns with a code, and is listed among the node's problems until the loop succeeds or disposes of it.
+ * or over the secret, it warns with a code, and is listed among the node's problems until the loop succeeds or disposes of it.
  */
 export class Retry implements Disposable {
   readonly #ports: RetryPorts
@@ -94,7 +94,7 @@ export class Retry implements Disposable {
     const { code, details, what, backoff, afterMs = bounds.outageMs, isLoggedByLoop = false } = this.#policy
     const { count = 0, firstMs = clock.now(), isReported = false } = this.#current ?? {}
     const message = `${what}; retrying: ${errorMessage(err)}`
-    const isProblem = clock.now() - firstMs >= afterMs
+    const isProblem = clock.now() - firstMs >= afterMs || secretMismatchOf(err) !== undefined
     // A changed message is logged at most once in `stallMs`, because it may name another object or offset at
     // each attempt.
     const isNews = message !== this.#warned.message && clock.now() - this.#warned.atMs >= bounds.stallMs

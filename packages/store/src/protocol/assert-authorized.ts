@@ -30,12 +30,12 @@ const accessCodes: ReadonlySet<string | undefined> = new Set([
   'TRANSPORT_UNTRUSTED',
 ])
 
-/** Whether a request has reached a running node, and has failed over a certificate, a login or a right. */
+/** Whether a request has reached a running node, and has failed over a secret, a certificate, a login or a right. */
 export function isAccessRefusal(error: unknown): error is Error {
   return accessCodes.has(errorCode(error))
 }
 
-/** Also true for a node of an unsupported release, and for a listener that hangs up, as it does on a foreign certificate, on plain TCP and when it is full. A proxy without a node does that too. */
+/** Also true for a node of an unsupported release, and for a listener that hangs up, as it does on a foreign certificate, when it is full, and in release 0.13 on plain TCP. A proxy without a node does that too. */
 export function mayBeRefusal(error: unknown): error is Error {
   const code = errorCode(error)
   if (code === 'TRANSPORT_UNREACHABLE')

@@ -2,6 +2,7 @@ import type { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
 import type { Logger } from '@quorate/base'
+import type { Holder } from '../secret/derive.ts'
 import { contextOptions, currentCredentials, type NewestCredentials } from './credentials.ts'
 import type { ResolvedTlsOptions } from './options.ts'
 import { certificatesIn } from './pem.ts'
@@ -14,6 +15,8 @@ const maxChainLength = 102
 export interface SecureListenerOptions {
   readonly tls: ResolvedTlsOptions
   readonly newest: NewestCredentials
+  /** A client that asks for the name of one gets its certificate. */
+  readonly holders?: readonly Holder[]
   readonly logger: Logger
   /** Milliseconds a handshake may take. */
   readonly handshakeTimeoutMs: number
@@ -26,7 +29,7 @@ export interface SecureListenerOptions {
  * @returns a function to call with each socket. A socket that fails or times out is closed
  */
 export function secureListener(
-  { tls, newest, logger, handshakeTimeoutMs }: SecureListenerOptions,
+  { tls, newest, holders = [], logger, handshakeTimeoutMs }: SecureListenerOptions,
   onSecure: (socket: TLSSocket) => void,
 ): (socket: Socket) => void {
   let credentials = newest.get()
@@ -40,8 +43,10 @@ export function secureListener(
     rejectUnauthorized: tls.requireClientCertificate,
     handshakeTimeout: handshakeTimeoutMs,
   })
+  for (const other of holders.slice(1)) server.addContext(other.serverName, contextOptions(other.credentials))
   let authorities = certificatesIn(credentials.authorities)
-  if (credentials.authorities !== undefined) {
+  // The certificates of a secret never expire.
+  if (credentials.authorities !== undefined && holders.length === 0) {
     const relyOn = expireTickets(server)
     onClientChain(server, (chain) => relyOn([...chain, ...authorities]))
   }

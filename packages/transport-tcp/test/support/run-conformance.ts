@@ -2,13 +2,13 @@ import { freeAddress } from '@quorate/base/testing'
 import { rpcConformance, transportConformance } from '@quorate/transport/conformance'
 import type { TransportUnderTest } from '@quorate/transport/conformance'
 import t from 'tap'
-import { tcp, type TlsOptions } from '../../src/index.ts'
+import { tcp, type TcpOptions } from '../../src/index.ts'
 import { cabled } from './cable.ts'
 
 const maxFrameBytes = 1024 * 1024
 
-function create(tls?: TlsOptions): TransportUnderTest {
-  const options = { maxFrameBytes, ...(tls && { tls }) }
+function create(security: TcpOptions): TransportUnderTest {
+  const options = { maxFrameBytes, ...security }
   const { transport, faults, unplug } = cabled(tcp(options))
   return {
     transport,
@@ -20,13 +20,14 @@ function create(tls?: TlsOptions): TransportUnderTest {
   }
 }
 
-/** Runs both suites over TCP, or over TLS with `tls`. */
-export function runConformance(name: string, tls?: TlsOptions): void {
+/** Runs both suites over TCP, or over TLS with `tls` or `secret`. */
+export function runConformance(name: string, security: TcpOptions = {}): void {
+  const { tls } = security
   t.test(`${name} is a transport`, async (t) => {
     const isMutual = tls !== undefined && tls.requireClientCertificate !== false
     const leftOut = transportConformance({
       test: (scenario, run) => t.test(scenario, run),
-      create: () => create(tls),
+      create: () => create(security),
       supports: { ephemeralAddress: true, generous: true, faults: true, identity: isMutual },
     })
     t.equal(
@@ -37,6 +38,6 @@ export function runConformance(name: string, tls?: TlsOptions): void {
   })
 
   t.test(`the RPC layer works over ${name}`, async (t) => {
-    rpcConformance({ test: (scenario, run) => t.test(scenario, run), create: () => create(tls) })
+    rpcConformance({ test: (scenario, run) => t.test(scenario, run), create: () => create(security) })
   })
 }

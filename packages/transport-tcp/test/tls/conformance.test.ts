@@ -3,6 +3,8 @@ import { runConformance } from '../support/run-conformance.ts'
 
 const authority = await makeAuthority()
 runConformance('TLS', {
-  credentials: await authority.issue({ name: 'node' }),
-  requireClientCertificate: false,
+  tls: {
+    credentials: await authority.issue({ name: 'node' }),
+    requireClientCertificate: false,
+  },
 })

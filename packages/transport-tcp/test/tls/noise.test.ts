@@ -17,7 +17,8 @@ t.test('health checks are logged once a minute, and do not hide a refused certif
     async (frame) => frame,
   )
   const port = Number(listener.address.split(':')[1])
-  for (let count = 0; count < 20; count++) await once(connect(port, '127.0.0.1').end().resume(), 'close')
+  for (let count = 0; count < 20; count++)
+    await once(connect(port, '127.0.0.1').end('GET / HTTP/1.0\r\n\r\n').resume(), 'close')
   const credentials = await authority.issue({ name: 'client', until: new Date(Date.now() - 1_000) })
   await t.rejects(tcp({ tls: { credentials } }).connect(listener.address))
   await until(() => lines.some(({ authorizationError }) => authorizationError === 'CERT_HAS_EXPIRED'))

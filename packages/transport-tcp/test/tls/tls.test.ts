@@ -96,8 +96,8 @@ t.test('serverName replaces the address in the certificate check', async (t) => 
 t.test('a TLS mismatch is reported on both sides', async (t) => {
   const secure = await listen(t, { credentials: server, ...anyClient })
   await t.rejects(tcp().connect(secure.address), {
-    code: 'TRANSPORT_UNREACHABLE',
-    message: /may require TLS/,
+    code: 'TRANSPORT_UNTRUSTED',
+    message: /requires a secret or TLS/,
   })
   const plain = await tcp().listen('127.0.0.1:0', echo)
   t.teardown(() => plain.close())

@@ -13,7 +13,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
-import { loggerOption } from '@quorate/base/internal'
+import { assertSecurityInPlace, loggerOption, tlsTraitsOf } from '@quorate/base/internal'
 import type { Address, Listener, Transport } from '../transport.ts'
 import type { Api, HandledApi } from './api.ts'
 import type { Authentication } from './authentication.ts'
@@ -99,10 +99,24 @@ const optionsCheck = onlyFields({
  * caller gets its code, message, details and `retriable`. Any other error is logged here and reaches the caller as
  * RPC_INTERNAL, without details.
  *
- * @throws TypeError for invalid options; TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID
+ * @throws TypeError for invalid options; TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID, TRANSPORT_NOT_SECURED
  */
 export async function serveRpc(options: RpcServerOptions): Promise<RpcServer> {
   const { transport, address, ...rest } = checkedOptions('serveRpc', optionsCheck, options)
+  const { authentication, authorization } = options
+  assertSecurityInPlace(
+    'serveRpc',
+    { authentication, authorization },
+    {
+      tls: tlsTraitsOf(transport) !== undefined,
+      requireClientCertificate: tlsTraitsOf(transport)?.requiresCertificate,
+      authentication: authentication !== undefined,
+      identify: authentication?.identify !== undefined,
+      mechanisms: authentication?.mechanisms !== undefined,
+      authorization: authorization !== undefined,
+      isAllowed: authorization !== undefined,
+    },
+  )
   const dispatcher = new Dispatcher(rest)
   const listener: Listener = await transport.listen(
     address,

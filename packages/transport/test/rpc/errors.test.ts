@@ -10,9 +10,11 @@ t.test('each transport code says whether the request may have been executed', as
     TRANSPORT_DISCONNECTED: true,
     TRANSPORT_FRAME_TOO_LARGE: false,
     TRANSPORT_INVALID_RESPONSE: true,
+    TRANSPORT_NOT_SECURED: false,
     TRANSPORT_OVERLOADED: false,
     TRANSPORT_PROTOCOL: false,
     TRANSPORT_REFUSED: false,
+    TRANSPORT_SECRET_INVALID: false,
     TRANSPORT_UNREACHABLE: false,
     TRANSPORT_UNTRUSTED: false,
   }

@@ -20,7 +20,7 @@ export interface ClientOptions extends Pick<
   readonly peers: readonly Address[] | Readonly<Record<number, Address>>
   /** The expected cluster; nodes of another one refuse. @default that of the first node that responds */
   readonly clusterId?: string
-  /** How the nodes are reached. `tcp({ tls })` encrypts. @default TCP */
+  /** How the nodes are reached. @default `tcp()`, which QUORATE_SECRET protects */
   readonly transport?: Transport
   /** The client's login, such as `scramLogin`. @default anonymous, or the subject of its certificate */
   readonly credentials?: LoginCredentials

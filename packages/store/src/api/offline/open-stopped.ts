@@ -1,7 +1,7 @@
 import { access, readdir } from 'node:fs/promises'
 import { basename, resolve } from 'node:path'
 import { errorCode } from '@quorate/base'
-import { closers } from '@quorate/base/internal'
+import { closers, onlyOptions } from '@quorate/base/internal'
 import { openLog, openSnapshots } from '@quorate/log'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { type Engine, passiveEngineOf } from '../../state-machine/engine.ts'
@@ -20,9 +20,10 @@ import { StoppedFiles, type StoppedStore } from './stopped-store.ts'
  */
 export async function openStopped<D extends Definition>(
   definition: D & Complete<D>,
-  { path }: { readonly path: string },
+  options: { readonly path: string },
 ): Promise<StoppedStore<D>> {
-  return await openStoppedFiles(passiveEngineOf<D>(definition), path)
+  onlyOptions('openStopped', options, ['path'])
+  return await openStoppedFiles(passiveEngineOf<D>(definition), options.path)
 }
 
 /** See {@link openStopped}. */

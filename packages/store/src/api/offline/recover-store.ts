@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { closers } from '@quorate/base/internal'
+import { closers, onlyOptions } from '@quorate/base/internal'
 import { openLog, openSnapshots } from '@quorate/log'
 import { RaftError, recoverAsSingleVoter, type Recovery } from '@quorate/raft'
 import { StoreError } from '../../errors.ts'
@@ -30,6 +30,7 @@ export interface RecoverOptions {
  *   `openLog` throws
  */
 export async function recoverStore(options: RecoverOptions): Promise<Recovery> {
+  onlyOptions('recoverStore', options, ['path', 'reason', 'acceptDataLoss'])
   const { reason, acceptDataLoss } = options
   const path = resolve(options.path)
   const layout = layoutOf(path)

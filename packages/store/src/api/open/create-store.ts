@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { type Random, systemRandom } from '@quorate/base'
-import { randomId } from '@quorate/base/internal'
+import { onlyOptions, randomId } from '@quorate/base/internal'
 import { type Identity, layoutOf, openIdentity, readIdentity } from './identity.ts'
 
 /** Options of {@link createStore}. */
@@ -25,6 +25,7 @@ export interface CreateOptions {
  * @throws STORE_DIRECTORY_INVALID (it is another node's, or holds data in another layout), what `createLog` throws
  */
 export async function createStore(options: CreateOptions): Promise<Identity> {
+  onlyOptions('createStore', options, ['path', 'id', 'start', 'directoryId', 'random'])
   const { path, id, start = 'bootstrap', random = systemRandom } = options
   const { directoryId = randomId(random) } = options
   if (!/^.{1,64}$/s.test(directoryId))

@@ -3,9 +3,11 @@ import { StoreCopy, type StoreCopyOptions } from '../../node/replica/store-copy.
 import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
+import { assertNotHalfSecured } from './half-secured.ts'
 import { openMember } from './open-member.ts'
 import { openNode, openOrdering } from './open-node.ts'
 import { parseStoreOptions, type StoreOptions, type ValidOptions } from './options.ts'
+import { recordSecurity } from './store-security.ts'
 
 /**
  * Opens a node that executes no command, and confirms no barrier of another member, until `prepare` has resolved. `prepare` may
@@ -30,6 +32,7 @@ export async function openGated<D extends Definition>(
     isCopying = false
     copy.finish()
     await node.types.decide(false)
+    recordSecurity(node, options)
     return node
   } catch (error) {
     await node.close()
@@ -57,6 +60,7 @@ export async function takeOverEmpty<D extends Definition>(
 /** Validates the target of a move or a restore. @throws TypeError that names the function `caller` */
 export function parseTargetOptions(given: StoreOptions, caller: string): ValidOptions {
   const options = parseStoreOptions(given)
+  assertNotHalfSecured(options, caller)
   // Another voter could be elected meanwhile, and would execute commands on half of the state.
   if (options.kind === 'member' && Object.keys(options.peers).join() !== String(options.id))
     throw new TypeError(`${caller}: \`peers\` must name this node alone; the other nodes join afterwards`)

@@ -11,6 +11,21 @@ export function port<Port>(...methods: readonly string[]): z.ZodType<Port> {
   )
 }
 
+/** An object without other keys than `names`. It is not copied, and whoever uses it checks the values. */
+export function withOnly<Options extends object>(names: readonly string[]): z.ZodType<Options> {
+  return z
+    .custom<Options>((value) => typeof value === 'object' && value !== null, 'must be an object')
+    .superRefine((value, context) => {
+      const keys = Object.keys(value).filter((name) => !names.includes(name))
+      if (keys.length > 0)
+        context.addIssue({
+          code: 'unrecognized_keys',
+          keys,
+          message: `Unrecognized key: "${keys.join('", "')}"`,
+        })
+    })
+}
+
 /** @throws TypeError that names the function `factory`, and every option that is wrong */
 export function parseOptions<Schema extends z.ZodType>(
   schema: Schema,

@@ -1,9 +1,10 @@
-import { tlsTraitsOf } from '@quorate/base/internal'
+import { secretModeOf, tlsTraitsOf } from '@quorate/base/internal'
 import { listenersOf } from './listeners.ts'
 import type { ValidOptions } from './options.ts'
 
-/** How a store protects its connections, so that a server beside it can warn if it does less. */
+/** How a store protects its connections, so that a server beside it can refuse to start if it does less. */
 interface StoreSecurity {
+  readonly hasSecret: boolean
   readonly hasTls: boolean
   readonly requiresCertificate: boolean
   readonly hasLogins: boolean
@@ -16,13 +17,14 @@ export function recordSecurity(store: object, options: ValidOptions): void {
   const traits = listeners.flatMap(({ transport }) => tlsTraitsOf(transport) ?? [])
   const logsIn = options.kind === 'member' && options.credentials !== undefined
   securities.set(store, {
+    hasSecret: listeners.some(({ transport }) => secretModeOf(transport)?.requiresSecret),
     hasTls: traits.length > 0,
     requiresCertificate: traits.some(({ requiresCertificate }) => requiresCertificate),
     hasLogins: logsIn || listeners.some(({ authentication }) => authentication !== undefined),
   })
 }
 
-/** Undefined unless `openStore` has returned `store`. */
+/** Undefined unless `openStore`, a restore or a move has returned `store`. */
 export function securityOf(store: object): StoreSecurity | undefined {
   return securities.get(store)
 }

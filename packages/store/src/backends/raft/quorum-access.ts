@@ -1,5 +1,5 @@
-import { type Clock, errorCode } from '@quorate/base'
-import type { QuorumHooks } from '@quorate/base/internal'
+import { type Clock, errorCode, type Logger } from '@quorate/base'
+import { limitRepeats, type QuorumHooks, secretMismatchOf } from '@quorate/base/internal'
 import { unsupportedRelease } from '@quorate/transport/internal'
 import { mayBeRefusal } from '../../protocol/assert-authorized.ts'
 import { lacksVersion } from '../../protocol/older-release.ts'
@@ -16,12 +16,14 @@ const maxExemptObservers = 16_384
 /** Exempts observers from `nodeOf`, and remembers why other nodes refuse this one. */
 export class QuorumAccess implements QuorumHooks {
   readonly #clock: Clock
+  readonly #logger: Logger
   readonly #mayVote: (id: number) => boolean
   readonly #exempt = new Set<number>()
   #last: { readonly to: number; readonly error: Error; readonly atMs: number } | undefined
 
-  constructor(clock: Clock, mayVote: (id: number) => boolean) {
+  constructor(clock: Clock, logger: Logger, mayVote: (id: number) => boolean) {
     this.#clock = clock
+    this.#logger = limitRepeats(logger, clock)
     this.#mayVote = mayVote
   }
 
@@ -43,6 +45,12 @@ export class QuorumAccess implements QuorumHooks {
   onFailure(to: number, error: unknown): void {
     const reason = lacksVersion(error) ? unsupportedRelease('it') : error
     if (mayBeRefusal(reason)) this.#last = { to, error: reason, atMs: this.#clock.now() }
+    const err = secretMismatchOf(error)
+    if (err !== undefined)
+      this.#logger.warn(
+        { code: 'STORE_PEER_UNTRUSTED', nodeId: to },
+        `cannot connect to node ${to}: ${err.message}. Give both the same QUORATE_SECRET`,
+      )
   }
 
   /** For the message of STORE_NO_LEADER. */

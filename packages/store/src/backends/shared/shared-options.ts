@@ -27,7 +27,7 @@ export interface SharedOrderingOptions {
   readonly listen?: Address
   /** The address that other processes dial. Set it when `listen` is a wildcard such as `0.0.0.0`. @default the bound address */
   readonly address?: Address
-  /** The transport for forwarded commands. `tcp({ tls })` admits only certificates of its authorities. @default TCP */
+  /** The transport for forwarded commands. @default `tcp()`, which QUORATE_SECRET protects */
   readonly transport?: Transport
   /** Bytes of log between snapshots, or the size of the last snapshot if that is larger. @default 20_971_520 */
   readonly snapshotIntervalBytes?: number

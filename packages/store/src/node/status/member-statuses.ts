@@ -124,7 +124,7 @@ export class MemberStatuses {
     const what = `node ${nodeId} ${link.lasts ? 'cannot reach' : 'keeps losing contact with'} voter ${id}`
     const advice =
       errorCode(failure) === 'TRANSPORT_UNTRUSTED'
-        ? 'Renew or correct that certificate'
+        ? 'Give both the same secret, or renew or correct that certificate'
         : witness === undefined
           ? `Check that node ${id} runs, and its network and its address in \`peers\`, or remove it`
           : `Node ${witness.id} reaches it, so open the network between nodes ${nodeId} and ${id}, or correct \`peers\` on node ${nodeId}`

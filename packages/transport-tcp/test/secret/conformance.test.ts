@@ -1,0 +1,3 @@
+import { runConformance } from '../support/run-conformance.ts'
+
+runConformance('a secret', { secret: 'ab'.repeat(32) })
