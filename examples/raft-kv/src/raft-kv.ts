@@ -25,6 +25,10 @@ const addresses = voters.map((voter) => voter.split(/[=,]/))
 const peers = new Map(addresses.map(([voter, raft = '']) => [Number(voter), raft]))
 const nodes = new Map(addresses.map(([voter, , http = '']) => [Number(voter), http]))
 
+const [host = '', port] = (nodes.get(id) ?? '').split(':')
+if (!/^(?:127\.[\d.]+|localhost)$/.test(host) && process.env['QUORATE_SECRET'] !== 'none')
+  throw new Error('the HTTP API has no login: bind it to loopback, or set QUORATE_SECRET=none')
+
 // A voter never creates its log automatically: after losing it, it could vote twice in an epoch.
 const [path, directoryIdFile] = [join(directory, 'log'), join(directory, 'directory-id')]
 if (values.format) {
@@ -63,7 +67,6 @@ const raft: RaftNode = openRaft({
   stateMachine: map,
 })
 const server = createServer(httpApi(raft, map, nodes))
-const [host, port] = (nodes.get(id) ?? '').split(':')
 server.listen(Number(port), host, () => console.log(`node ${id} serves http://${host}:${port}`))
 
 // A failed node does nothing more. The rejection is left unhandled, so that the process exits with the cause.

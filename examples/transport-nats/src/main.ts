@@ -7,6 +7,9 @@ import { z } from 'zod'
 import { openNatsTransport } from './nats-transport.ts'
 
 const servers = process.argv[2] ?? usage()
+// QUORATE_SECRET protects only `tcp()`. Here the server's TLS encrypts, and its login admits.
+const { NATS_TOKEN: token, NATS_CA: caFile } = process.env
+const protection = { ...(token && { token }), ...(caFile && { tls: { caFile } }) }
 const greetings = table(1, { name: z.string(), text: z.string() }, { key: 'name' })
 const greet = command({ greetings }, greetings.fields, (tx, greeting) => tx.greetings.set(greeting))
 const peers = { 1: 'node-1', 2: 'node-2', 3: 'node-3' }
@@ -24,7 +27,7 @@ for (const { store, transport } of nodes) {
 await rm(directory, { recursive: true })
 
 async function open(id: keyof typeof peers) {
-  const transport = await openNatsTransport({ servers, name: peers[id] })
+  const transport = await openNatsTransport({ servers, name: peers[id], ...protection })
   const store = await openStore(
     { greetings, greet },
     { path: join(directory, `${id}`), id, peers, clusterId: 'nats', transport },

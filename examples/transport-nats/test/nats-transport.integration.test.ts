@@ -5,6 +5,7 @@ import { eventually, outputOf, startProxy, until } from '@quorate/testkit'
 import { findNats, type NatsServer, notInstalled, startNats } from '@quorate/testkit/nats'
 import type { RequestHandler } from '@quorate/transport'
 import { rpcConformance, transportConformance, type TransportUnderTest } from '@quorate/transport/conformance'
+import { makeAuthority } from '@quorate/testkit/authority'
 import t from 'tap'
 import { type NatsTransport, openNatsTransport } from '../src/nats-transport.ts'
 
@@ -167,6 +168,20 @@ t.test('the example program keeps a store on three nodes', { skip }, async (t) =
   await using server = await startNats()
   const command = [process.execPath, join(import.meta.dirname, '../src/main.ts'), server.address]
   t.equal(await outputOf(command, '', { env: { ...process.env, NODE_OPTIONS: '' } }), 'hello over NATS\n')
+})
+
+t.test("the example program uses the server's TLS and login", { skip }, async (t) => {
+  const { certificate, key, authorities } = await (await makeAuthority()).issue({ name: 'nats' })
+  const files = t.testdir({ certificate, key, authorities })
+  const tls = ['--tls', '--tlscert', `${files}/certificate`, '--tlskey', `${files}/key`]
+  await using server = await startNats(['--auth', 'right', ...tls])
+  const command = [process.execPath, join(import.meta.dirname, '../src/main.ts'), server.address]
+  const runWith = (NATS_TOKEN: string) =>
+    outputOf(command, '', {
+      env: { ...process.env, NODE_OPTIONS: '', NATS_TOKEN, NATS_CA: `${files}/authorities` },
+    })
+  t.equal(await runWith('right'), 'hello over NATS\n')
+  await t.rejects(runWith('wrong'), /Authorization Violation/)
 })
 
 t.test('a transport with undefined options reconnects, as by default', { skip }, async (t) => {

@@ -1,4 +1,5 @@
 // A store on three nodes in this process, which talk over WebSockets.
+import { randomBytes } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,7 +10,9 @@ import { servePage } from './serve-page.ts'
 import { webSocketTransport } from './web-socket-transport.ts'
 
 const directory = await mkdtemp(join(tmpdir(), 'web-sockets-'))
-const transport = webSocketTransport()
+// Without a token, any page in a browser on this machine could connect. On several machines, add `tls`.
+const token = randomBytes(32).toString('hex')
+const transport = webSocketTransport({ token })
 
 // Ports that are free until the nodes listen there.
 const reserved = await Promise.all(
@@ -25,7 +28,7 @@ console.log(three.image.greetings.get('you')?.text)
 
 if (process.argv.includes('--page')) {
   await using page = await servePage(peers)
-  console.log(`open ${page.url}, and type lines here; Ctrl-D ends it`)
+  console.log(`open ${page.url}/#${token} and type lines here; Ctrl-D ends it`)
   for await (const text of createInterface(process.stdin)) await two.execute.greet({ name: 'you', text })
 }
 

@@ -1,4 +1,7 @@
+import { hash, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import {
   AcceptedConnections,
@@ -16,8 +19,22 @@ const closeTimeoutMs = 1_000
 const keepAliveDelayMs = 30_000
 const socketBytes = 256 * 1024
 
+/** Options of {@link webSocketTransport}. QUORATE_SECRET protects only `tcp()`, so beyond loopback set both `tls` and `token`. */
+export interface WebSocketOptions {
+  /** Encrypts with HTTPS. A listener presents `cert`, and a client trusts `ca`. All are PEM text. @default no encryption */
+  readonly tls?: { readonly cert?: string; readonly key?: string; readonly ca?: string }
+  /** Random letters and digits that every peer must send. It travels as the subprotocol, the one header that a page can set. @default every peer is admitted */
+  readonly token?: string
+  /** @default 16 MiB */
+  readonly maxFrameBytes?: number
+}
+
 /** The transport over WebSockets. Addresses are `host:port`, with IPv6 in brackets; port 0 listens on a free one. */
-export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): Transport {
+export function webSocketTransport({
+  tls,
+  token,
+  maxFrameBytes = 16 * 1024 * 1024,
+}: WebSocketOptions = {}): Transport {
   // Each frame is one message, with a five-byte header.
   const options = { maxPayload: maxFrameBytes + 5, perMessageDeflate: false }
   return {
@@ -26,9 +43,13 @@ export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): T
       const { hostname, port } = urlOf(address)
       // A URL keeps the brackets of an IPv6 address, and omits port 80.
       const host = hostname.replace(/^\[(.*)\]$/, '$1')
-      const server = new WebSocketServer({ ...options, host, port: Number(port || 80) })
+      const server =
+        tls === undefined ? createServer(upgradeRequired) : createSecureServer(tls, upgradeRequired)
+      const verifyClient = ({ req }: { req: IncomingMessage }): boolean =>
+        token === undefined || isSame(req.headers['sec-websocket-protocol'] ?? '', token)
+      const sockets = new WebSocketServer({ ...options, server, verifyClient })
       const accepted = new AcceptedConnections()
-      server.on('connection', (socket, request) => {
+      sockets.on('connection', (socket, request) => {
         const { remoteAddress, remotePort } = request.socket.setKeepAlive(true, keepAliveDelayMs)
         const link = linkOver(socket, `${remoteAddress}:${remotePort}`, {
           maxFrameBytes,
@@ -38,7 +59,8 @@ export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): T
         link.connect(end)
         accepted.add(end)
       })
-      await once(server, 'listening').catch((cause: Error & { code?: string }) => {
+      server.listen(Number(port || 80), host)
+      await once(sockets, 'listening').catch((cause: Error & { code?: string }) => {
         const inUse = cause.code === 'EADDRINUSE'
         throw new TransportError(
           inUse ? 'TRANSPORT_ADDRESS_IN_USE' : 'TRANSPORT_ADDRESS_INVALID',
@@ -65,9 +87,23 @@ export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): T
 
     async connect(address, { signal } = {}) {
       signal?.throwIfAborted()
-      const socket = new WebSocket(urlOf(address), { ...options, handshakeTimeout: 5_000 })
+      const { hostname, port } = urlOf(address)
+      let status: number | undefined
+      const socket = new WebSocket(
+        `${tls === undefined ? 'ws' : 'wss'}://${hostname}:${port || 80}`,
+        token ?? [],
+        {
+          ...options,
+          ...tls,
+          handshakeTimeout: 5_000,
+        },
+      )
       socket.once('upgrade', (response) => response.socket.setKeepAlive(true, keepAliveDelayMs))
       const abort = (): void => socket.terminate()
+      socket.once('unexpected-response', (_, { statusCode }) => {
+        status = statusCode
+        abort()
+      })
       signal?.addEventListener('abort', abort, { once: true })
       const link = linkOver(socket, address, { maxFrameBytes })
       const end = new RequestingEnd(link, 65_536)
@@ -77,6 +113,7 @@ export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): T
         return end
       } catch (cause) {
         signal?.throwIfAborted()
+        if (status === 401) throw new TransportError('TRANSPORT_UNTRUSTED', `${address} refuses the token`)
         const refused = (cause as { code?: string }).code === 'ECONNREFUSED'
         throw new TransportError(
           refused ? 'TRANSPORT_REFUSED' : 'TRANSPORT_UNREACHABLE',
@@ -88,6 +125,15 @@ export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): T
       }
     },
   }
+}
+
+function upgradeRequired(_: IncomingMessage, response: ServerResponse): void {
+  response.writeHead(426).end()
+}
+
+/** Its time does not depend on how much of a guess is right. */
+function isSame(given: string, token: string): boolean {
+  return timingSafeEqual(hash('sha256', given, 'buffer'), hash('sha256', token, 'buffer'))
 }
 
 function linkOver(socket: WebSocket, remoteAddress: string, limits: MessageLinkLimits): MessageLink {

@@ -26,7 +26,7 @@ const page = (address: string) => `
   import { command, connectStore, event, table } from 'quorate/store'
   import { z } from 'zod'
   ${transport.replace('@quorate/', 'quorate/')}
-  const client = connectStore((${String(define)})(), { peers: ['${address}'], transport: browserTransport })
+  const client = connectStore((${String(define)})(), { peers: ['${address}'], transport: browserTransport('abc') })
   const seen = []
   await client.execute.note({ text: 'grüezi' })
   await client.execute.note({ text: 'once' }, { idempotencyKey: 'key' })
@@ -51,7 +51,7 @@ t.test(
     })
     const kilobytes = Math.round(gzipSync(content).length / 1_000)
     t.ok(kilobytes < 700, `the bundle has ${kilobytes} KB after gzip`)
-    const clientListeners = [{ listen: address, transport: webSocketTransport() }]
+    const clientListeners = [{ listen: address, transport: webSocketTransport({ token: 'abc' }) }]
     await using _store = await openStore(define(), {
       path: join(directory, 'store'),
       history: 'permanent',

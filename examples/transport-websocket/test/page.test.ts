@@ -7,7 +7,7 @@ import { webSocketTransport } from '../src/web-socket-transport.ts'
 import { launchChromium, skip } from './chromium.ts'
 
 t.test('a browser folds the same image as the nodes, also when their leader is gone', { skip }, async (t) => {
-  const [path, peers, transport] = [t.testdir(), await freeAddresses(3), webSocketTransport()]
+  const [path, peers, transport] = [t.testdir(), await freeAddresses(3), webSocketTransport({ token: 'abc' })]
   const nodes = await Promise.all(
     [1, 2, 3].map((id) =>
       openStore(definition, { path: `${path}/${id}`, id, peers, transport, commandTimeoutMs: 30_000 }),
@@ -21,7 +21,7 @@ t.test('a browser folds the same image as the nodes, also when their leader is g
   await using browser = await launchChromium()
   const page = await browser.newPage()
   page.on('pageerror', (error) => t.error(error))
-  await page.goto(server.url)
+  await page.goto(`${server.url}/#abc`)
   t.equal(await page.getByText('offset 1').textContent(), 'offset 1\nearly: before the page was there')
 
   const leader = (await nodes[0]!.members.list()).find(({ isLeader }) => isLeader)!.id

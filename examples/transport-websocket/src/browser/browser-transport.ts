@@ -1,12 +1,14 @@
 import { MessageLink, RequestingEnd, type Transport, TransportError } from '@quorate/transport'
 
-/** The same transport on a browser's WebSocket. It can connect, but not listen. */
-export const browserTransport: Transport = {
+declare const location: { readonly protocol: string }
+
+/** The same transport on a browser's WebSocket. It can connect, but not listen. A page on HTTPS connects with TLS. */
+export const browserTransport = (token: string): Transport => ({
   listen: () => Promise.reject(new TransportError('TRANSPORT_ADDRESS_INVALID', 'a browser cannot listen')),
 
   async connect(address, { signal } = {}) {
     signal?.throwIfAborted()
-    const socket = new WebSocket(`ws://${address}`)
+    const socket = new WebSocket(`${location.protocol === 'https:' ? 'wss' : 'ws'}://${address}`, token)
     socket.binaryType = 'arraybuffer'
     const end = (): void => socket.close()
     const link = new MessageLink(
@@ -30,4 +32,4 @@ export const browserTransport: Transport = {
     if (link.ended) throw new TransportError('TRANSPORT_UNREACHABLE', `cannot connect to ${address}`)
     return connection
   },
-}
+})
