@@ -9,6 +9,7 @@ import { type Site, startEtcd } from './distance/systems.ts'
 import { buildPeer, loadableBy, startPeer } from './quorum/go-peer.ts'
 import { startShard, timeoutMs } from './shards/cluster.ts'
 import { failoverRows } from './shards/failover.ts'
+import { secretRows } from './shards/secret.ts'
 import { type Benchmark, paired, repeated } from './table.ts'
 
 const writes = { name: 'writes, 64 callers', inFlight: 64, reads: false }
@@ -47,6 +48,7 @@ const valueBytes = 256
 const expirySeconds = timeoutMs / 1_000 + 65
 
 export const benchmark: Benchmark = async function* ({ runs, seconds, only }) {
+  if (only === 'secret') return yield* secretRows(runs, seconds)
   const program = findEtcd()
   if (program === undefined) throw new Error('this benchmark needs etcd')
   yield* failoverRows(runs, program)

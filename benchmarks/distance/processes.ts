@@ -81,8 +81,8 @@ async function measure(system: System, { load, call, isAtFollower }: Work, durat
   return { latencyMs: median(latencies), cpuMs: (cpuMsOf(system) - beforeMs) / latencies.length }
 }
 
-/** The user and system time of all three processes, which Linux counts in units of 10 ms. */
-function cpuMsOf({ pids }: System): number {
+/** The user and system time of these processes, which Linux counts in units of 10 ms. */
+export function cpuMsOf({ pids }: Pick<System, 'pids'>): number {
   if (process.platform !== 'linux') return NaN
   const ticks = pids.flatMap((pid) =>
     readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ').slice(11, 13),

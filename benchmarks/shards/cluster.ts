@@ -20,17 +20,23 @@ export const timeoutMs = 5_000
  * Starts three servers. The controller and the client run in this process.
  *
  * @param shards - of a definition. Without it, the servers have one shard on the example's storage
- * @returns a function that runs a load
+ * @returns a function that runs a load, with the process ids and addresses of the servers
  */
 export async function startShard(
   { directory, stack, route }: Site,
   shards?: number,
-): Promise<(load: Load) => ReturnType<typeof closedLoop>> {
+): Promise<
+  ((load: Load) => ReturnType<typeof closedLoop>) & {
+    readonly pids: readonly number[]
+    readonly servers: readonly string[]
+  }
+> {
   const peers = { 1: await freeAddress() }
   const voter = stack.use(
     await openStore(controller, { id: 1, peers, path: join(directory, 'controller'), logger: silentLogger }),
   )
   await voter.execute.beginCluster({ clusterId: 'benchmark' })
+  const pids: number[] = []
   const direct = new Map<string, string>()
   for (const id of [11, 12, 13]) {
     const listen = await freeAddress()
@@ -38,7 +44,9 @@ export async function startShard(
     direct.set(advertised, listen)
     const home = join(directory, `server-${id}`)
     const task: ServerTask = { id, peers, listen, advertised, shards, path: join(home, 'data') }
-    await stack.use(new Process(join(import.meta.dirname, 'server.ts'), home, { task })).start()
+    const server = stack.use(new Process(join(import.meta.dirname, 'server.ts'), home, { task }))
+    await server.start()
+    pids.push(server.pid)
   }
   const configs = [{ name: 'min.insync.replicas', value: '2' }]
   await voter.execute.createTopics({
@@ -54,7 +62,7 @@ export async function startShard(
   const plain = stack.use(connectShards(options))
   const typed = shards === undefined ? undefined : stack.use(connectDefinition(valuesIn(shards), options))
   const shard = { topicName: 'values', partitionId: 0 }
-  return (load) => {
+  const run = (load: Load): ReturnType<typeof closedLoop> => {
     const text = randomBytes(load.valueBytes / 2).toString('hex')
     let count = 0
     return closedLoop(load, () => {
@@ -64,4 +72,5 @@ export async function startShard(
       return load.reads === true ? plain.read(shard, { id }) : plain.write(shard, { id, text })
     })
   }
+  return Object.assign(run, { pids, servers: options.servers })
 }

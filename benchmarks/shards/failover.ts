@@ -59,7 +59,7 @@ export async function* failoverRows(runs: number, etcd: string): AsyncIterable<R
   }
 }
 
-function failoverMs(start: (site: Site) => Promise<Started>, signal: NodeJS.Signals): Promise<number> {
+export function failoverMs(start: (site: Site) => Promise<Started>, signal: NodeJS.Signals): Promise<number> {
   return inDirectory(async (directory) => {
     const load = new AbortController()
     await using stack = new AsyncDisposableStack()
@@ -86,7 +86,7 @@ async function leaderOf(system: Started): Promise<number> {
 }
 
 /** Three servers. The controller and the client run in this process, and all writes go to the shard that a fencing moves last. */
-async function startShards(
+export async function startShards(
   { directory, stack }: Site,
   { link = 'tcp', shards = 6, peerTimeoutMs }: Setup,
 ): Promise<Started> {
