@@ -8,6 +8,7 @@ import { postgresql } from '@quorate/store-postgresql'
 import { until, wordsOf } from '@quorate/testkit'
 import * as etcdServers from '@quorate/testkit/etcd'
 import * as postgresqlServer from '@quorate/testkit/postgresql'
+import { tcp } from '@quorate/transport-tcp'
 import { Pool } from 'pg'
 import t, { type Test } from 'tap'
 import { run } from '../packages/server/test/cli/quorate.ts'
@@ -86,11 +87,11 @@ t.test(
         const options = { ...common, history: 'permanent', authorization } as const
         await using leader = await openStore(library, {
           ...options,
-          log: postgresql({ pool, name: 'guarded', listen }),
+          log: postgresql({ pool, name: 'guarded', listen, transport: tcp() }),
         })
         await using follower = await openStore(library, {
           ...options,
-          log: postgresql({ pool, name: 'guarded', listen: '127.0.0.1:0' }),
+          log: postgresql({ pool, name: 'guarded', listen: '127.0.0.1:0', transport: tcp() }),
           clientListeners: [{ listen: clients }],
         })
         await follower.execute.lend({ title: 'a' })

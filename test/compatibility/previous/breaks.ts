@@ -14,6 +14,7 @@ export interface OrderedBreak {
 
 const levelTest = 'examples/raft-kv/test/level.integration.test.ts'
 const natsTest = 'examples/transport-nats/test/cluster.integration.test.ts'
+const recipesTest = 'test/access/recipes.integration.test.ts'
 
 /** Empty this list when you record a release. */
 export const orderedBreaks: readonly OrderedBreak[] = [
@@ -74,6 +75,35 @@ export const orderedBreaks: readonly OrderedBreak[] = [
         from: "{ name: 'books', count: 2 }",
         to: "{ name: 'books', count: 2, assignments: [{ brokerIds: [11, 12, 13] }] }",
       },
+    ],
+  },
+  {
+    // The test leaves out each security option in turn, and expects a warning for these.
+    code: 'STORE_LISTENER_OPEN',
+    test: recipesTest,
+    step: [
+      {
+        file: recipesTest,
+        from: "    [({ nodes }: Any) => delete nodes.transport, ['STORE_LISTENER_OPEN']],\n",
+        to: '',
+      },
+      {
+        file: recipesTest,
+        from: "silentOmissions(backend, ['nodes.transport'])",
+        to: 'silentOmissions(backend, [])',
+      },
+    ],
+  },
+  {
+    code: 'tls.authorities is unknown',
+    test: recipesTest,
+    step: [
+      {
+        file: recipesTest,
+        from: '[{ authorities }, { authorities, ca: authorities }]',
+        to: '[{ ca: authorities }]',
+      },
+      { file: recipesTest, from: "[{ code: 'STORE_OPTION_IGNORED', option: 'tls.authorities' }]", to: '[]' },
     ],
   },
 ]

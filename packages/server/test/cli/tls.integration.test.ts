@@ -35,7 +35,7 @@ t.test('a node with tls in its config file is only for those with a certificate'
   const describe = ['describe', '--bootstrap', `127.0.0.1:${port}`]
   const stranger = await quorate(describe)
   t.not(stranger.code, 0)
-  t.match(stranger.stderr, /may require TLS/)
+  t.match(stranger.stderr, /TRANSPORT_UNTRUSTED.*requires a secret or TLS/)
 
   const variables = { TLS_CERTIFICATE: 'client.crt', TLS_KEY: 'client.key', TLS_AUTHORITIES: 'authority.crt' }
   for (const [name, file] of Object.entries(variables)) process.env[name] = join(directory, file)
