@@ -5,7 +5,7 @@ export const secretMode: unique symbol = Symbol.for('quorate.secretMode')
 
 /** What the option `secret`, or else QUORATE_SECRET, says about a transport. */
 export interface SecretMode {
-  /** It has `none` among its entries: whoever reaches a listener may use it. */
+  /** It has `none` among its entries: any client that reaches a listener may use it. */
   readonly trustsNetwork: boolean
   /** The program has passed the option, so the variable has no effect. */
   readonly isExplicit: boolean

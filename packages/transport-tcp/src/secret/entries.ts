@@ -8,7 +8,7 @@ export interface SecretEntries {
   readonly trustsNetwork: boolean
 }
 
-/** Completes the sentence "it must be ...". A passphrase would not do, because whoever connects can test guesses offline. */
+/** Completes the sentence "it must be ...". A passphrase would not do, because any client can test guesses offline. */
 export const secretFormat: string =
   '64 random hexadecimal digits, as `openssl rand -hex 32` prints them, or `none`; or up to three of those, separated by commas'
 

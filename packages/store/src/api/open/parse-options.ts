@@ -11,7 +11,7 @@ export function port<Port>(...methods: readonly string[]): z.ZodType<Port> {
   )
 }
 
-/** An object without other keys than `names`. It is not copied, and whoever uses it checks the values. */
+/** An object without other keys than `names`. It is not copied, and its values are not checked. */
 export function withOnly<Options extends object>(names: readonly string[]): z.ZodType<Options> {
   return z
     .custom<Options>((value) => typeof value === 'object' && value !== null, 'must be an object')
