@@ -43,7 +43,7 @@ export const duties: Record<string, Edit> = {
   ...diskDuties,
   'confirm only an equal follower': [leader, 'if (!link.isEqual) return false', ''],
   'wait for a confirmed follower': [leader, 'this.#confirmed.add(brokerId)', ''],
-  'wait for the ISR': [leader, 'link.isEqual || !this.#isElectable(id)', 'true'],
+  'wait for the ISR': [leader, '!link.isEqual && this.#isElectable(id)', 'false'],
   'require the minimum': [leader, 'isBelowMinimum(this.#partition, this.#minimum)', 'false'],
   'remove a laggard': [leader, 'this.#removal.wake()', ';'],
   'resign when isolated': [leader, 'this.#ports.resign(this.#partition)', ''],

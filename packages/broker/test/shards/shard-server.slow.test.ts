@@ -1,8 +1,9 @@
 import { silentLogger, sleep } from '@quorate/base'
 import t, { type Test } from 'tap'
-import { decodeToken, encodeToken } from '../../src/shards/token.ts'
+import { decodeToken, type Token, tokenPrefix } from '../../src/shards/token.ts'
 import { Counters } from './counters.ts'
 
+const encodeToken = (token: Token) => tokenPrefix(token) + token.sequence
 const never = new Promise(() => undefined)
 
 /** Server 11 leads a counter with the value `a`. */
