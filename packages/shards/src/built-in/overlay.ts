@@ -121,6 +121,8 @@ export class Overlay {
     const { effects } = this
     const { size } = effects
     const { ordinals } = this.#indexed()
+    // A query has no writes, and need not hash each key.
+    if (size === 0 && !this.#below?.effects.size) return () => false
     return (row) =>
       (effects.has(row) && (ordinals.get(row) ?? -1) < size) || this.#below?.effects.has(row) === true
   }

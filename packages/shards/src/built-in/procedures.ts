@@ -4,6 +4,7 @@ import { Refusal } from '@quorate/store'
 import { collectRefusalsIn, packValue, packWithin, TooLargeError } from '@quorate/store/internal'
 import { ProcedureError, ShardError, type ShardErrorCode } from '../errors.ts'
 import type { QueryRequest } from '../protocol/command-apis.ts'
+import { isThenable } from '../replica/storage-calls.ts'
 import type { Host } from '../server/extension.ts'
 import { parsedInput } from '../server/inputs.ts'
 import type { ShardAt, ShardProcedure } from './definition.ts'
@@ -134,8 +135,4 @@ function atOf({ key, partitionId: shard }: QueryRequest): ShardAt {
     },
     shard,
   }
-}
-
-function isThenable(given: unknown): given is Promise<unknown> {
-  return typeof (given as Partial<PromiseLike<unknown>>)?.then === 'function'
 }

@@ -1,5 +1,5 @@
-import { errorMessage, type PartitionName } from '@quorate/broker/internal'
-import { configByTopic, type Partition } from '@quorate/controller'
+import { errorMessage, Lookups, type PartitionName } from '@quorate/broker/internal'
+import type { Partition } from '@quorate/controller'
 import { Refusal } from '@quorate/store'
 import { ShardError } from '../errors.ts'
 import type { Host } from '../server/extension.ts'
@@ -84,11 +84,11 @@ export class Resignations {
   }
 }
 
-export function partitionOf({ store }: Host, { topicId, partitionId }: PartitionName): Partition | undefined {
-  return store.image.partitions.get([topicId, partitionId])
+export function partitionOf({ store }: Host, name: PartitionName): Partition | undefined {
+  return Lookups.of(store.image).partition(name)
 }
 
 /** The topic's `min.insync.replicas`. */
-export function minimumOf({ store: { image } }: Host, { topicId }: Partition): number {
-  return Number(configByTopic(image, 'min.insync.replicas')(image.topics.get(topicId)!.name))
+export function minimumOf({ store }: Host, { topicId }: Partition): number {
+  return Lookups.of(store.image).topic(topicId)!.minimum
 }

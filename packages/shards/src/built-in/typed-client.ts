@@ -1,9 +1,11 @@
 import { Refusal } from '@quorate/store'
+import { CallBatches } from '../client/call-batches.ts'
 import { type ShardCallOptions, signalOf } from '../client/calls.ts'
 import { type ConnectShardsOptions, openClient, packInput, unpackResult } from '../client/connect-shards.ts'
 import type { ShardName } from '../client/routes.ts'
 import { uniqueId } from '../client/unique-id.ts'
 import { ShardError } from '../errors.ts'
+import { executeBatchApi, queryBatchApi } from '../protocol/batch-apis.ts'
 import { executeApi, executeByNumberApi, queryApi } from '../protocol/command-apis.ts'
 import { checkDefinition, type ShardDefinition, shardOf, type ShardProcedure } from './definition.ts'
 import { type Outcome, outcomes } from './format.ts'
@@ -84,8 +86,13 @@ export function connectAs<Definition extends ShardDefinition>(
   options: ConnectShardsOptions,
 ): TypedShardClient<Definition> {
   checkDefinition('connectDefinition', definition)
-  const { client, calls, clock, timeoutMs, inputBytes } = openClient('connectDefinition', options)
+  const ports = openClient('connectDefinition', options)
+  const { client, calls, clock, timeoutMs, inputBytes } = ports
   const { name: topicName, numPartitions: shards } = definition.topic
+  let batches = 0
+  const batchPorts = { ...ports, clientId, shards, nextNumber: () => batches++ }
+  const commands = new CallBatches(executeBatchApi, batchPorts)
+  const queries = new CallBatches(queryBatchApi, batchPorts)
   /** Consecutive calls of a shard share a row of receipts. `behindMs` is how far this clock is behind that shard's. */
   const sessions = new Map<number, { sequence: number; behindMs: number }>()
 
@@ -118,7 +125,12 @@ export function connectAs<Definition extends ShardDefinition>(
         shard,
         key === null ? executeByNumberApi : executeApi,
         (kind) => ({ shards, name, key, input, clientId, sequence, deadlineMs, attempt: kind }),
-        { isRepeatable: false, signal },
+        {
+          isRepeatable: false,
+          signal,
+          inBatch: (route, dueMs) =>
+            commands.add(route, [partitionId, name, key, input, sequence, deadlineMs], dueMs, signal),
+        },
       )
       const outcome = unpackResult(response) as Outcome
       if (outcome[0] !== outcomes.expired) return valueOf(outcome)
@@ -137,10 +149,12 @@ export function connectAs<Definition extends ShardDefinition>(
   const query: Call = async (name, target, given = {}, how) => {
     const signal = signalOf(name, how)
     const { key, shard } = routed(name, target)
-    const body = { shards, name, key, input: packInput(given, inputBytes) }
-    const { response } = await calls.sendUntilKnown(shard, queryApi, () => body, {
+    const input = packInput(given, inputBytes)
+    const { response } = await calls.sendUntilKnown(shard, queryApi, () => ({ shards, name, key, input }), {
       isRepeatable: true,
       signal,
+      inBatch: (route, dueMs) =>
+        queries.add(route, [shard.partitionId, name, key, input, 0, 0], dueMs, signal),
     })
     return valueOf(unpackResult(response) as Outcome)
   }

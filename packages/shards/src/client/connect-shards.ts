@@ -14,7 +14,7 @@ import {
 } from '@quorate/base'
 import { loggerOption } from '@quorate/base/internal'
 import { errorMessage } from '@quorate/broker/internal'
-import { packValue, unpackValue } from '@quorate/store/internal'
+import { packWithin, unpackValue } from '@quorate/store/internal'
 import type { Address, LoginCredentials, Transport } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { ShardError } from '../errors.ts'
@@ -196,7 +196,7 @@ export function openClient(caller: string, options: ConnectShardsOptions): Opene
 export function packInput(input: unknown, maxBytes: number): Uint8Array {
   let bytes: Uint8Array
   try {
-    bytes = packValue(input)
+    bytes = packWithin(input, Infinity)
   } catch (cause) {
     throw new ShardError('SHARD_INPUT_INVALID', `the input cannot be sent: ${errorMessage(cause)}`, { cause })
   }

@@ -20,6 +20,8 @@ export interface Route {
   isBeingChecked: boolean
 }
 
+/** After this wait for a response, the client checks whether the leader has changed. */
+export const patienceMs = 1_000
 const maxRoutes = 100_000
 /** A client whose leaders stay would miss that the other servers move. So it asks again after this time and this many calls. */
 const refreshMs = 1_000
@@ -132,6 +134,11 @@ export class Routes {
   #routeTo(shard: ShardAddress, address: Address): Route {
     return { shard, address, hasMoved: false, isBeingChecked: false }
   }
+}
+
+/** The error of a request that has waited for another {@link patienceMs} since its route has moved. */
+export function replaced(): Error {
+  return new Error('the leader has been replaced, and has not responded')
 }
 
 function keyOf({ topicName, partitionId }: ShardName): string {

@@ -1,9 +1,9 @@
-import type { PartitionName } from '@quorate/broker/internal'
+import { type PartitionName, rememberKeys } from '@quorate/broker/internal'
 
 /** The key of a replica in the storage. A topic's id is never reused, although its name can be. */
-export function keyOf({ topicId, partitionId }: PartitionName): string {
-  return `shard-${topicId}-${partitionId}`
-}
+export const keyOf: (partition: PartitionName) => string = rememberKeys(
+  (topicId, partitionId) => `shard-${topicId}-${partitionId}`,
+)
 
 /** Undefined for a key that {@link keyOf} has not made. */
 export function partitionOfKey(key: string): PartitionName | undefined {

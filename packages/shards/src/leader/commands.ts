@@ -25,6 +25,4 @@ export interface Commands {
    * @returns whether it has asked the controller, which may have refused
    */
   handOver(partition: PartitionName, storedBy: readonly number[], hang: string): Promise<boolean>
-  /** Fails the whole storage at once. */
-  fail(cause: unknown): void
 }

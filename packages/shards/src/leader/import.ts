@@ -12,12 +12,12 @@ export async function importPiece(
   replica: Replica,
   partition: PartitionName,
   piece: Omit<StepRequest<'put'>, 'importedIn'>,
-  { server, termOf, remote, places, logger }: LeaderPorts,
+  { hosted, termOf, remote, places, logger }: LeaderPorts,
   onStart: () => void,
 ): Promise<void> {
   let isApplied = false
   try {
-    await server().write(partition, {
+    await hosted().write(partition, {
       apply: async () => {
         const importedIn = termOf(partition)
         // The version names the term, so no other term may continue the transfer.

@@ -30,17 +30,16 @@ export class WriteWatch {
   }
 
   /**
-   * Settles as `written` does. The caller holds the replica's lock.
+   * The caller holds the replica's lock until it has called `end`.
    *
    * @param storedBy - the caller adds each follower that has stored the group
    */
-  async watch(written: Promise<unknown>, storedBy: readonly number[]): Promise<void> {
+  begin(written: Promise<unknown>, storedBy: readonly number[]): void {
     this.#writing = { storedBy, written, isResigning: false }
-    try {
-      await written
-    } finally {
-      this.#writing = undefined
-    }
+  }
+
+  end(): void {
+    this.#writing = undefined
   }
 
   /** A call of the replica has run for another `maxLagMs`. During the write, no other call can run. */

@@ -17,6 +17,8 @@ interface ShutdownPorts extends HostedServer {
   readonly parts: Closers
   /** Whether this server leads the shard, and its ISR can serve without it. */
   readonly canMove: (partition: PartitionName) => boolean
+  /** Resolves when the clients have fetched all results of their batches, which takes further requests. */
+  readonly collected: () => Promise<void> | undefined
   readonly maxLagMs: number
   readonly clock: Clock
   readonly logger: Logger
@@ -62,11 +64,13 @@ export class Shutdown {
   }
 
   async #closeInOrder(controlled: boolean): Promise<void> {
-    const { server, parts } = this.#ports
+    const { server, parts, collected, clock } = this.#ports
     if (controlled && this.#failing === undefined) await this.#finishRequests()
     await this.#failing
     await server.close({ controlled })
     this.#abandonAll(closing)
+    if (controlled && this.#failing === undefined)
+      await within(clock, maxDrainMs, Promise.race([collected(), this.#cutShort.promise]))
     if (controlled) await this.#drain()
     await parts.closeAll()
   }

@@ -2,7 +2,7 @@ import type { Clock, Logger } from '@quorate/base'
 import type { Peer } from '../transport.ts'
 import type { Api, HandledApi } from './api.ts'
 import type { Authentication } from './authentication.ts'
-import { type Authorization, missingNeed } from './authorization.ts'
+import { assertAllowed, type Authorization } from './authorization.ts'
 import { refusal } from './errors.ts'
 import { Logins } from './logins.ts'
 import { anonymous, type Principal } from './principal.ts'
@@ -62,13 +62,6 @@ export class AccessControl {
   authorize({ key, name }: Api, request: unknown, { remoteAddress }: Peer, principal: Principal): void {
     if (this.#authorization === undefined || this.#openKeys.has(key)) return
     const needs = this.#authorization.needs.get(key)?.(request) ?? []
-    const missing = missingNeed(this.#authorization, { principal, remoteAddress, api: name }, needs)
-    if (missing === undefined) return
-    const { operation, resourceType } = missing
-    throw refusal(
-      'RPC_NOT_AUTHORIZED',
-      `${principal} is not authorized for this ${name} request: it needs ${operation} on a ${resourceType}`,
-      { operation, resourceType },
-    )
+    assertAllowed(this.#authorization, { principal, remoteAddress, api: name }, needs)
   }
 }

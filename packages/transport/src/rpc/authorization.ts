@@ -1,5 +1,6 @@
 import type { Logger } from '@quorate/base'
 import type { Address } from '../transport.ts'
+import { refusal } from './errors.ts'
 import type { Principal } from './principal.ts'
 
 /** A required permission: an operation on a resource, in the authorizer's own terms. */
@@ -39,6 +40,22 @@ export function missingNeed(
   needs: readonly Need[],
 ): Need | undefined {
   return needs.find((need) => !isMet(authorization, who, need))
+}
+
+/** @throws RPC_NOT_AUTHORIZED if the caller lacks one of `needs`; the error of `isAllowed` */
+export function assertAllowed(
+  authorization: Pick<Authorization, 'audit' | 'isAllowed'>,
+  who: Pick<Access, 'api' | 'principal' | 'remoteAddress'>,
+  needs: readonly Need[],
+): void {
+  const missing = missingNeed(authorization, who, needs)
+  if (missing === undefined) return
+  const { operation, resourceType } = missing
+  throw refusal(
+    'RPC_NOT_AUTHORIZED',
+    `${who.principal} is not authorized for this ${who.api} request: it needs ${operation} on a ${resourceType}`,
+    { operation, resourceType },
+  )
 }
 
 function isMet(

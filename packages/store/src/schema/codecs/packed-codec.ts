@@ -77,12 +77,12 @@ let hasBuiltIn = false
 
 /** Serializes one storable value outside a row. @throws ValueError */
 export function packValue(value: unknown): Uint8Array {
-  return packWithin(value, Infinity)
+  return new Uint8Array(pack(value, 0, 'other'))
 }
 
 /**
  * Like {@link packValue}, with bounded work for a value that is far larger than `maxBytes`, or that repeats one part. The caller still
- * checks the result's length.
+ * checks the result's length. A small result is a view of Node's pool, so it suits only a value that is soon dropped.
  *
  * @throws ValueError, TooLargeError
  */
@@ -90,7 +90,7 @@ export function packWithin(value: unknown, maxBytes: number): Uint8Array {
   const { room } = packing
   packing.room = maxBytes
   try {
-    return new Uint8Array(pack(value, 0, 'other'))
+    return Buffer.from(pack(value, 0, 'other'))
   } finally {
     packing.room = room
   }
@@ -254,6 +254,7 @@ function wellFormed(text: string): string {
 }
 
 const guard = new ByteReader()
+const markBytes = Buffer.from('\uFEFF')
 const marked = '\uFEFF'.padEnd(65)
 /** Found out on first use, when the other imports have had their chance to load the addon. */
 let dropsMark: boolean | undefined
@@ -275,7 +276,7 @@ function unpack(bytes: Uint8Array, elementLimit = maxElements): Unpacked {
 function mayLoseMark(bytes: Uint8Array): boolean {
   if (bytes.length <= 64) return false
   dropsMark ??= packr.unpack(packr.pack(marked)) !== marked
-  return dropsMark && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes('\uFEFF')
+  return dropsMark && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(markBytes)
 }
 
 /** Like `packr.unpack`, but strings are read as in any other field. */
