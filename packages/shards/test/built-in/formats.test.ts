@@ -9,11 +9,12 @@ import { z } from 'zod'
 import { CheckedRows } from '../../src/built-in/checked-rows.ts'
 import { Cleaner } from '../../src/built-in/cleaner.ts'
 import { Executor } from '../../src/built-in/executor.ts'
-import { encodeEffects, revision } from '../../src/built-in/format.ts'
+import { encodeEffects, packEffects, revision, unpackEffects } from '../../src/built-in/format.ts'
 import { TableStorage } from '../../src/built-in/table-storage.ts'
 import { keyOf } from '../../src/format/keys.ts'
 import { defineShards, type ShardDefinition, shardQuery, shardTable } from '../../src/index.ts'
 import { limitsOf } from '../../src/limits.ts'
+import { collectApi, dropApi, executeBatchApi, queryBatchApi } from '../../src/protocol/batch-apis.ts'
 import {
   type CommandRequest,
   executeApi,
@@ -21,6 +22,7 @@ import {
   queryApi,
   roomApi,
 } from '../../src/protocol/command-apis.ts'
+import { appendShardsApi, confirmApi } from '../../src/protocol/frame-apis.ts'
 import type { Host } from '../../src/server/extension.ts'
 import { MemoryDatabase } from '../support/memory-database.ts'
 import { counters } from './service.ts'
@@ -144,6 +146,40 @@ t.test('the requests of a definition keep their bytes', async (t) => {
     [roomApi, null, { isLow: true }],
   ])
   t.strictSame(frames, fixture('command-frames.txt', frames))
+})
+
+t.test('the requests that many shards share keep their bytes', async (t) => {
+  const { topicName, topicId, shards, name, key, input, clientId, sequence, deadlineMs } = calls[0]!
+  const batch = { clientId, batch: 3 }
+  const request = { ...batch, topicName, topicId, shards }
+  const response = [
+    [
+      [0, Uint8Array.of(1)],
+      [2, 'SHARD_BUSY', 'later'],
+    ],
+    1.5,
+  ]
+  const frames = await framesOf([
+    [executeBatchApi, { ...request, calls: [[0, name, key, input, sequence, deadlineMs], null] }, response],
+    [queryBatchApi, { ...request, calls: [[1, name, null, input, 0, 0]] }, response],
+    [collectApi, batch, [[], 0]],
+    [dropApi, { ...batch, indexes: [1] }, null],
+    [appendShardsApi, [['token', [0, 1, 2, 3], Uint8Array.of(4)]], Uint8Array.of(1)],
+    [confirmApi, null, { incarnationId: 'process', brokerEpoch: 5, restoredAt: 0, offset: 9 }],
+  ])
+  t.strictSame(frames, fixture('shared-frames.txt', frames))
+})
+
+t.test('a change of effects is the packed value that 0.13 sends and reads', async (t) => {
+  for (const bytes of [0, 300, 70_000]) {
+    const effects = [
+      ['texts/k', new Uint8Array(bytes)],
+      ['texts/l', undefined],
+    ] as const
+    const change = packValue(encodeEffects(effects))
+    t.equal(hex(packEffects(effects)), hex(change))
+    t.equal(hex(unpackEffects(change) as Uint8Array), hex(encodeEffects(effects)))
+  }
 })
 
 async function framesOf(exchanges: [Api, unknown, unknown][]) {

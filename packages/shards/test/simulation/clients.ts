@@ -67,7 +67,7 @@ export class Clients {
   constructor(run: Run<Lists>, machines: readonly number[], observer: Observer) {
     this.#run = run
     this.#observer = observer
-    this.#keys = run.system.hasTables ? drawKeys(run.random) : []
+    this.#keys = run.system.hasTables ? drawKeys(run.random, run.system.shardCount) : []
     this.shards = [...run.system.names.keys()]
     this.writer = this.connect(machines, { isCutFrom: (machine) => machine === this.onlyRead })
     this.reader = this.connect(machines.toReversed())
@@ -160,7 +160,7 @@ export class Clients {
   variantOf({ header, marks: originals }: Backup, shard = 0): Backup {
     const marks = originals.map(() => drawMark(this.#run.random, ++this.#serial))
     const chunks = this.#run.system.hasTables
-      ? chunksOf(shard, this.#keys[shard]!, marks)
+      ? chunksOf(shard, this.#keys, marks)
       : marks.map((mark) => Buffer.from(mark))
     return { header, marks, pieces: encodeSnapshot(header, [padding, ...chunks]) }
   }
@@ -227,9 +227,12 @@ export class Clients {
     if (this.#isClosed) return
     const { system, random } = this.#run
     const { clock } = system.cluster
-    const shard = this.shards[random.upTo(this.shards.length)]!
-    if (clock.now() >= this.#pausedUntilMs && this.shards.length > 0)
-      this.send(shard, Math.min(random.pick([1, 1, 2, 4]), maxPending - this.pending))
+    // With tables, the shards of one step share their requests.
+    const width = system.hasTables ? random.pick([1, Infinity]) : 1
+    const limit = Math.max(maxPending, this.shards.length)
+    if (clock.now() >= this.#pausedUntilMs)
+      for (const shard of random.shuffled(this.shards).slice(0, width))
+        this.send(shard, Math.min(random.pick([1, 1, 2, 4]), limit - this.pending))
     clock.setTimer(random.between(0, maxIntervalMs), () => this.#tick())
   }
 }

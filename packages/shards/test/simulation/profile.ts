@@ -5,6 +5,10 @@ import type { Limits } from '../../src/limits.ts'
 export interface Profile {
   /** The servers have a definition, and so the built-in storage and one topic. */
   readonly hasTables: boolean
+  /** Of the definition. */
+  readonly shards: number
+  /** All shards of the first topic begin on the same servers, with the same leader. */
+  readonly isAligned: boolean
   /** With 2, the faults also change it for a while. */
   readonly minimum: 1 | 2
   /** It leaves the assumptions, with unclean elections and old disks. Writes may be lost and reads stale, but replicas must converge. */
@@ -22,6 +26,8 @@ export function drawProfile(random: SeededRandom, hasTables: boolean): Profile {
   const mayLose = random.chance(0.12)
   return {
     hasTables,
+    shards: 4,
+    isAligned: hasTables && random.chance(0.5),
     minimum: random.chance(0.1) ? 1 : 2,
     mayLose,
     replicas: random.chance(0.15) ? 1 : random.pick([2, 2, 3]),

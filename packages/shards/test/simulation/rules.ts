@@ -33,8 +33,8 @@ export const rules: Readonly<Record<string, readonly Edit[]>> = {
   'rule 3: followers confirm a read': [
     [
       round,
-      'const there = remote(follower)',
-      'const there = group === undefined && this.#reads.length > 0 ? async () => previous : remote(follower)',
+      'const there = this.#ports.remote(follower)',
+      'const there = group === undefined && this.#reads.length > 0 ? async () => previous : this.#ports.remote(follower)',
     ],
   ],
   'rule 3: an unconfirmed read takes a barrier': [[round, '!this.#isConfirmed', 'false']],
@@ -51,8 +51,8 @@ export const rules: Readonly<Record<string, readonly Edit[]>> = {
   'rule 10: an error after a change is an unknown outcome': [
     [
       round,
-      'outcome.reject(outcomeUnknown(error))',
-      'outcome.reject(error.code === "BROKER_OUTCOME_UNKNOWN" ? outcomeUnknown(error) : unavailable(error))',
+      'end(write, outcomeUnknown(error))',
+      'end(write, error.code === "BROKER_OUTCOME_UNKNOWN" ? outcomeUnknown(error) : unavailable(error))',
     ],
   ],
   'rule 11: a closing server refuses new requests': [[server, 'shutdown?.hasBegun === false ?', 'true ?']],
@@ -84,8 +84,11 @@ export const rules: Readonly<Record<string, readonly Edit[]>> = {
 }
 
 const executor = source('built-in/executor')
+const peers = source('server/peers')
+const frames = source('leader/peer-frames')
+const batch = source('client/batch')
 
-/** The same for decision 97. */
+/** The same for decisions 97 and 107. */
 export const tableRules: Readonly<Record<string, readonly Edit[]>> = {
   ...diskRules('tables'),
   'tables, rule 2: a group without effects is confirmed': [
@@ -104,9 +107,52 @@ export const tableRules: Readonly<Record<string, readonly Edit[]>> = {
   'tables, rule 10: an error after an unknown attempt is unknown': [
     [source('client/calls'), 'if (doubted === undefined) throw error', 'throw error'],
   ],
-  'tables: an error after a group was sent fails the storage': [[round, 'commands.fail(error)', ';']],
+  'tables: an error after a group was sent fails the storage': [[round, 'this.#ports.fail(error)', ';']],
   'tables: a leader whose own write hangs resigns': [
     [source('leader/shard'), 'this.#writeWatch.held()', ';'],
   ],
   'tables: the leader acknowledges after its own write': [[round, 'await this.#ownWrite', ';']],
+  'sharing, rule 1: a frame waits for no replica': [[peers, 'replica.isBusy || ', '']],
+  'sharing, rule 2: a group is stored only at the named position': [
+    [peers, '!isSame(previous, replica.position)', 'false'],
+  ],
+  'sharing, rule 2: a group that is not stored is sent again': [
+    [frames, '?.[index] === 1', ' !== undefined'],
+  ],
+  'sharing, rule 3: a question is sent after its reads': [
+    [frames, 'this.#questions.delete(brokerId)', ';'],
+    [frames, 'confirmApi, null)', 'confirmApi, null).finally(() => this.#questions.delete(brokerId))'],
+  ],
+  'sharing, rule 4: a follower with newer metadata confirms nothing': [
+    [frames, 'theirs.offset <= store.offset', 'true'],
+  ],
+  'sharing, rule 5: only the addressed process confirms': [
+    [frames, 'theirs.incarnationId !== incarnationId', 'false'],
+    [frames, 'theirs.brokerEpoch : null', 'true : null'],
+    [frames, '(await question) === brokerEpoch', '(await question) === true'],
+  ],
+  'sharing, rule 6: a question needs a version of this term': [
+    [round, 'compareTerms(previous, this.#term!) === 0', 'true'],
+  ],
+  'sharing, rule 7: a batch responds with its first result': [
+    [source('server/batches'), 'this.#isResponding || ', 'true || '],
+  ],
+  'sharing, rule 8: a failed collection is an unknown outcome': [
+    [batch, 'isUnknown ? cause : new Error', 'true ? cause : new Error'],
+  ],
+  'sharing, rule 9: an abort ends only its own call': [
+    [
+      batch,
+      'this.#giveUp(index, signal.reason)',
+      '{ this.#giveUp(index, signal.reason); this.#fail(new RpcError("SHARD_STORAGE_FAILED", "")) }',
+    ],
+  ],
+  'sharing, rule 9: the leader drops an aborted call': [[batch, 'void this.#drop()', ';']],
+  'sharing, rule 10: a batch waits only briefly for the one before it': [
+    [
+      source('client/call-batches'),
+      'if (holdMs >= 1) await within(clock, holdMs, unanswered!.answered)',
+      'await unanswered?.answered',
+    ],
+  ],
 }

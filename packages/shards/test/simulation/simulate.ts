@@ -30,9 +30,9 @@ import { type Scenario, write } from './scenarios/scenario.ts'
 import { storages } from './scenarios/storages.ts'
 import { topics } from './scenarios/topics.ts'
 import { Lists } from './system.ts'
-import { shardCount } from './tables/definition.ts'
 import { tableFaults } from './tables/faults.ts'
 import { tableScenarios } from './tables/scenarios.ts'
+import { sharedRequests } from './tables/shared-requests.ts'
 import { configsOf, replaceTopic } from './topics.ts'
 
 const steps = 18
@@ -69,7 +69,7 @@ export async function simulate(
   const random = seededRandom(seed)
   // Consecutive seeds run every scenario in turn. The balancer would move the replicas that a scenario has chosen.
   // The other scenarios need a second topic.
-  const all = Object.entries(hasTables ? { ...replication, ...tableScenarios } : scenarios)
+  const all = Object.entries(hasTables ? { ...replication, ...tableScenarios, ...sharedRequests } : scenarios)
   const named = all[seed % (all.length + 6)]
   const profile = {
     ...drawProfile(random, hasTables),
@@ -93,8 +93,12 @@ export async function simulate(
   for (const id of ids) await system.start(id)
   await cluster.until(() => cluster.brokers.every(({ serving }) => serving))
   const configs = configsOf(profile)
-  const numbers = Array.from({ length: hasTables ? shardCount : 2 }, (_, index) => index)
-  const assignments = numbers.map((partitionIndex) => ({ partitionIndex, brokerIds: someServers() }))
+  const numbers = Array.from({ length: system.shardCount }, (_, index) => index)
+  const common = profile.isAligned ? someServers() : undefined
+  const assignments = numbers.map((partitionIndex) => ({
+    partitionIndex,
+    brokerIds: common ?? someServers(),
+  }))
   await clock.settle(
     system.execute.createTopics({ topics: [{ name: system.topicName, assignments, configs }] }),
   )

@@ -17,7 +17,7 @@ import type { Observer } from '../../../broker/test/shards/simulation/observer.t
 import type { Profile } from './profile.ts'
 import { SimulatedStorage } from './storage.ts'
 import { SimulatedDatabase } from './tables/database.ts'
-import { lists } from './tables/definition.ts'
+import { listsIn } from './tables/definition.ts'
 import { WallClocks } from './wall-clocks.ts'
 import { Wires } from './wires.ts'
 
@@ -31,6 +31,8 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
   /** The topic that is deleted and created again. */
   readonly passingTopic: string
   readonly hasTables: boolean
+  /** Of the first topic, when it is created. */
+  readonly shardCount: number
   readonly wires: Wires
   readonly clocks = new WallClocks()
   readonly firewall = new Firewall()
@@ -55,6 +57,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     super(cluster)
     this.wires = new Wires(cluster, random, this.isolated, observer)
     this.hasTables = profile.hasTables
+    this.shardCount = profile.hasTables ? profile.shards : 2
     this.passingTopic = profile.hasTables ? this.topicName : 'others'
     this.#profile = profile
     this.#random = random
@@ -190,7 +193,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       publishers: [{ name: 'slow', publish }],
     }
     const database = this.hasTables ? new SimulatedDatabase(disk) : undefined
-    const defined = database && withDefinition(lists, common, async () => database)
+    const defined = database && withDefinition(listsIn(this.shardCount), common, async () => database)
     if (database !== undefined) this.databases.set(machine, database)
     if (defined !== undefined) storage.inner = defined.options.storage as SimulatedStorage
     const opening = serveOn<unknown, unknown>(

@@ -92,7 +92,7 @@ export async function replaceTopic(context: Context): Promise<void> {
   await run.until('a server does not learn of a deletion', isForgotten)
   await createTopic(context, someServers().slice(0, profile.replicas), count || 1)
   // With tables, the others await imports.
-  clients.shards.push(...shardsOf(context, system.passingTopic).slice(0, profile.hasTables ? 2 : Infinity))
+  clients.shards.push(...shardsOf(context, system.passingTopic).slice(0, profile.hasTables ? -2 : Infinity))
 }
 
 function shardsOf({ system }: Context, topic: string): number[] {

@@ -1,8 +1,27 @@
 import { type CancelSignal, sleep } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
-import { type Connection, type OutgoingFrame, type Transport, TransportError } from '@quorate/transport'
+import {
+  type Connection,
+  FrameKind,
+  type OutgoingFrame,
+  requestNames,
+  type Transport,
+  TransportError,
+} from '@quorate/transport'
 import type { TestCluster } from '../../../broker/test/support/cluster.ts'
 import type { Observer } from '../../../broker/test/shards/simulation/observer.ts'
+import { decodeRequest } from '../../../transport/src/rpc/envelope.ts'
+import { collectApi, dropApi, executeBatchApi, queryBatchApi } from '../../src/protocol/batch-apis.ts'
+import { appendShardsApi, confirmApi } from '../../src/protocol/frame-apis.ts'
+
+const sharedNameOf = requestNames([
+  executeBatchApi,
+  queryBatchApi,
+  collectApi,
+  dropApi,
+  appendShardsApi,
+  confirmApi,
+])
 
 /** A machine, or the name of a client. */
 export type End = number | string
@@ -17,8 +36,14 @@ export class Wires {
   stragglers = 0
   /** The longest extra time of an ordinary request. */
   jitterMs = 0
-  /** Decides for a request before chance does: it waits for a promise, and `'lost'` resets it. */
-  intercept: (from: End, to: number) => Promise<unknown> | 'lost' | undefined = () => undefined
+  /** Decides for a request before chance does: it waits for a promise, `'lost'` resets it, and `'refused'` fails it as never sent. */
+  intercept: (
+    from: End,
+    to: number,
+    shared: string | undefined,
+  ) => Promise<unknown> | 'lost' | 'refused' | undefined = () => undefined
+  /** A response waits for the promise. */
+  holdResponse: (from: End, shared: string | undefined) => Promise<unknown> | undefined = () => undefined
   /** The messages that are being delayed. */
   delayed = 0
   readonly #cluster: TestCluster
@@ -85,7 +110,10 @@ export class Wires {
   ): Promise<Uint8Array> {
     const frame = Buffer.concat([parts].flat())
     const random = this.#random
-    const intercepted = this.intercept(from, to)
+    const shared = sharedNameOf({ kind: FrameKind.request, frame })
+    this.#count(shared, frame)
+    const intercepted = this.intercept(from, to, shared)
+    if (intercepted === 'refused') throw new TransportError('TRANSPORT_OVERLOADED', 'the message is refused')
     if (intercepted === 'lost') throw disconnected()
     if (intercepted !== undefined) await intercepted
     if (typeof from === 'number' && random.chance(this.duplicates)) {
@@ -105,9 +133,16 @@ export class Wires {
     await this.#carry(from, to, random.between(0, this.jitterMs))
     // A cancellation that overtakes its request has no effect.
     const response = await connection.request(frame, signal?.aborted === false ? { signal } : {})
+    await this.holdResponse(from, shared)
     await this.#carry(from, to, 0)
     await this.#cluster.frozen.get(from as number)
     return response
+  }
+
+  #count(shared: string | undefined, frame: Uint8Array): void {
+    if (shared !== undefined) this.#observer.count(`requests ${shared}`)
+    if (shared === appendShardsApi.name && (decodeRequest(frame).body as unknown[]).length > 1)
+      this.#observer.count('frames with several groups')
   }
 
   async #carry(from: End, to: number, usualMs: number): Promise<void> {

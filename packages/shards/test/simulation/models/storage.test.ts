@@ -8,12 +8,13 @@ import { withDefinition } from '../../../src/built-in/serve-definition.ts'
 import { keyOf } from '../../../src/format/keys.ts'
 import { emptyHead, nextGroup } from '../../../src/format/version.ts'
 import type { ShardReplica, ShardStorage } from '../../../src/index.ts'
+import { limitsOf } from '../../../src/limits.ts'
 import type { Host } from '../../../src/server/extension.ts'
 import { MemoryStorage } from '../../support/memory-storage.ts'
 import type { Disk } from '../disk.ts'
 import { drawMark } from '../marks.ts'
 import { SimulatedDatabase } from '../tables/database.ts'
-import { keyAt, lists, marksIn } from '../tables/definition.ts'
+import { keyAt, listsIn, marksIn } from '../tables/definition.ts'
 
 /** A storage, and how it represents marks. */
 interface Subject {
@@ -28,10 +29,14 @@ const hex = (bytes: Uint8Array | null | undefined) => bytes && Buffer.from(bytes
 function tablesOn(databaseAt: Parameters<typeof withDefinition>[2], path: string): Subject {
   const metrics = { set: () => undefined, add: () => undefined }
   const fail = (error: Error) => void t.error(error)
-  const host = { clock: systemClock, logger: silentLogger, metrics, report: fail, fail }
+  const host = { clock: systemClock, logger: silentLogger, limits: limitsOf({}), metrics, report: fail, fail }
   return {
     async start() {
-      const { options, extension } = withDefinition(lists, { path, minFreeBytes: 0 } as never, databaseAt)
+      const { options, extension } = withDefinition(
+        listsIn(4),
+        { path, minFreeBytes: 0 } as never,
+        databaseAt,
+      )
       const opened = await extension.open(host as unknown as Host)
       return { storage: options.storage, close: () => opened.close() }
     },

@@ -7,10 +7,13 @@ import { type Context, ids } from '../context.ts'
 import { healed, type Scenarios, served, write } from './scenario.ts'
 
 /** The leader applies a write that reaches no follower. Its requests stay lost. */
-async function orphan({ run, system, clients }: Context, leader: number): Promise<void> {
+async function orphan({ run, system, clients, random }: Context, leader: number): Promise<void> {
   system.wires.intercept = (from) => (from === leader ? 'lost' : undefined)
-  void clients.write(0)
+  const caller = new AbortController()
+  void clients.write(0, clients.writer, caller.signal)
   await run.pass(30)
+  // A typed client would repeat it, and the next leader would not be idle.
+  if (system.hasTables && random.chance(0.5)) caller.abort()
 }
 
 /** The leader returns alone on an old copy of its disk, and keeps its leader epoch. */

@@ -19,7 +19,6 @@ import {
   type ShardTableReader,
 } from '../../../src/index.ts'
 
-export const shardCount = 4
 const marks = shardTable('marks', z.string(), { scope: 'shard' })
 const lengths = shardTable('lengths', z.int())
 export const keyAt = (index: number, mark: string): string => String(index).padStart(6, '0') + mark
@@ -30,9 +29,7 @@ const listOf = async (tx: { marks: ShardTableReader<z.ZodString> }) =>
     return mark
   })
 
-export const lists = defineShards({
-  name: 'lists',
-  shards: shardCount,
+const procedures = {
   commands: {
     /** Whether it refuses depends on the state, so two attempts can differ. */
     append: shardCommand(
@@ -49,10 +46,12 @@ export const lists = defineShards({
     list: shardCommand({ marks }, {}, listOf),
   },
   queries: { list: shardQuery({ marks }, {}, listOf) },
-})
+}
+
+export const listsIn = (shards: number) => defineShards({ name: 'lists', shards, ...procedures })
 
 /** Draws a key for each shard. Every group contains it, so half are short enough for several groups to fit a seed's small limits. */
-export function drawKeys(random: SeededRandom): string[] {
+export function drawKeys(random: SeededRandom, shardCount: number): string[] {
   return Array.from({ length: shardCount }, (_, shard) => {
     const maxBytes = random.pick([12, 1_024])
     for (;;) {
@@ -72,7 +71,7 @@ export function connectLists(
   random: SeededRandom,
   refusalShare: () => number,
 ): Omit<ShardClient<string, number, null, string[]>, 'shardCount'> {
-  const client = connectAs(randomId(random), lists, options)
+  const client = connectAs(randomId(random), listsIn(keys.length), options)
   return {
     ...client,
     write: ({ partitionId }, mark, how) =>
@@ -93,10 +92,10 @@ export function marksIn(rows: readonly Effect[]): string[] {
 }
 
 /** The chunks of an export of this shard. */
-export function chunksOf(shard: number, key: string, list: readonly string[]): Uint8Array[] {
+export function chunksOf(shard: number, keys: readonly string[], list: readonly string[]): Uint8Array[] {
   const rows: Effect[] = [
-    [headRow, encodeHead({ name: 'lists', shard, shards: shardCount, floorMs: 0 })],
-    [`lengths/${key}`, packValue(list.length)],
+    [headRow, encodeHead({ name: 'lists', shard, shards: keys.length, floorMs: 0 })],
+    [`lengths/${keys[shard]}`, packValue(list.length)],
     ...list.map((mark, index): Effect => [`marks/${keyAt(index, mark)}`, packValue(mark)]),
   ]
   return rows.map((row) => new Uint8Array(encodeEffects([row])))
