@@ -11,12 +11,15 @@ import { closedLoop } from '../quorum/closed-loop.ts'
 import type { Load } from '../quorum/protocol.ts'
 import { besideRepository, inDirectory } from '../report/in-directory.ts'
 import { median, paired, repeated, type Row } from '../table.ts'
-import { startShard } from './cluster.ts'
+import { startCluster } from './cluster.ts'
+import { usualWork } from './contest.ts'
 import { valuesIn } from './definition.ts'
 import { failoverMs, startShards } from './failover.ts'
 
 /** Runs a load. `pids` are the processes that serve it, apart from this one. */
-type Loadable = ((load: Load) => ReturnType<typeof closedLoop>) & { readonly pids: readonly number[] }
+type Loadable = ((load: Load) => Promise<{ readonly commitsPerSecond: number }>) & {
+  readonly pids: readonly number[]
+}
 
 const secrets = [randomBytes(32).toString('hex'), 'none'] as const
 const common = { peer: 'open', promise: 'at most', group: 'secret' } as const
@@ -38,9 +41,11 @@ export async function* secretRows(runs: number, seconds: number): AsyncIterable<
     }
     const stores = await both((directory) => startStore(directory, stack))
     const ofStore = await cpuRow("A store's write, 64 callers, CPU", stores)
-    const shards = await both((directory) =>
-      startShard({ directory, stack, route: async (address) => address }, 1),
-    )
+    const shards = await both(async (directory) => {
+      const site = { directory, stack, route: async (address: string) => address }
+      const { client, ...processes } = await startCluster(site, { shards: 1 })
+      return Object.assign((load: Load) => client.call('load', { ...usualWork, ...load }), processes)
+    })
     const rows = [ofStore, await cpuRow("A shard's write, 64 callers, CPU", shards)]
     const connects = await inTurns(shards, ({ servers }, side) =>
       withSecret(secrets[side]!, () => connectAllMs(servers)),

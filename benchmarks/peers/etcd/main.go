@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"math"
+	"math/rand/v2"
 	"net/url"
 	"os"
 	"slices"
@@ -30,6 +32,14 @@ type request struct {
 	WarmUpSeconds float64 `json:"warmUpSeconds"`
 	// Linearizable reads of the keys that earlier puts have written, instead of puts.
 	Reads bool `json:"reads"`
+	// Each call chooses one of so many keys. Without it, each caller has its own. shards/work.ts describes the next four too.
+	Keys          int  `json:"keys"`
+	IsSkewed      bool `json:"isSkewed"`
+	HasOwnClients bool `json:"hasOwnClients"`
+	RangeRows     int  `json:"rangeRows"`
+	FillRows      *int `json:"fillRows"`
+	// Instead of a load, it reads one snapshot, whose time is P50Ms.
+	Snapshot bool `json:"snapshot"`
 }
 
 type result struct {
@@ -56,31 +66,79 @@ func main() {
 		if input.Decode(&asked) != nil {
 			return
 		}
-		work := putOf(strings.Repeat("v", asked.ValueBytes))
-		if asked.Reads {
-			work = get
-		}
-		output.Encode(load(members, asked.InFlight, asDuration(asked.WarmUpSeconds), asDuration(asked.Seconds), work))
+		output.Encode(run(members, asked))
 	}
 }
 
-// A caller does one thing again and again; it is made once for each of them.
-type caller func(client *clientv3.Client, index int) func()
+// maxOperations is etcd's default limit for a transaction.
+const maxOperations = 128
 
-func putOf(value string) caller {
-	return func(client *clientv3.Client, index int) func() {
-		return func() {
-			_, err := client.Put(context.Background(), fmt.Sprintf("key-%d", index), value)
-			check(err)
-		}
+func run(members []string, asked request) result {
+	count := (asked.InFlight + callersPerConnection - 1) / callersPerConnection
+	if asked.HasOwnClients {
+		count = asked.InFlight
 	}
+	connections := make([]*clientv3.Client, count)
+	for index := range connections {
+		client, err := clientv3.New(clientv3.Config{Endpoints: members, DialTimeout: 5 * time.Second})
+		check(err)
+		defer client.Close()
+		connections[index] = client
+	}
+	value := strings.Repeat("v", asked.ValueBytes)
+	switch {
+	case asked.Snapshot:
+		return snapshot(connections[0])
+	case asked.FillRows != nil:
+		fill(connections[0], asked.Keys, *asked.FillRows, value)
+		return result{}
+	}
+	return load(connections, asked, value)
 }
 
-func get(client *clientv3.Client, index int) func() {
-	return func() {
-		_, err := client.Get(context.Background(), fmt.Sprintf("key-%d", index))
+func call(client *clientv3.Client, asked request, caller int, value string) (err error) {
+	index := caller
+	if asked.IsSkewed {
+		index = int(math.Pow(float64(asked.Keys), rand.Float64())) - 1
+	} else if asked.Keys > 0 {
+		index = rand.IntN(asked.Keys)
+	}
+	key := fmt.Sprintf("key-%d", index)
+	switch {
+	case asked.RangeRows > 0:
+		_, err = client.Get(context.Background(), key+"/", clientv3.WithPrefix(), clientv3.WithLimit(int64(asked.RangeRows)))
+	case asked.Reads:
+		_, err = client.Get(context.Background(), key)
+	default:
+		_, err = client.Put(context.Background(), key, value)
+	}
+	return err
+}
+
+func fill(client *clientv3.Client, keys, rows int, value string) {
+	var puts []clientv3.Op
+	for key := range keys {
+		if rows == 0 {
+			puts = append(puts, clientv3.OpPut(fmt.Sprintf("key-%d", key), value))
+		}
+		for row := range rows {
+			puts = append(puts, clientv3.OpPut(fmt.Sprintf("key-%d/%d", key, row), value))
+		}
+	}
+	for chunk := range slices.Chunk(puts, min(maxOperations, 1_000_000/len(value))) {
+		_, err := client.Txn(context.Background()).Then(chunk...).Commit()
 		check(err)
 	}
+}
+
+func snapshot(client *clientv3.Client) result {
+	begin := time.Now()
+	response, err := client.SnapshotWithVersion(context.Background())
+	check(err)
+	defer response.Snapshot.Close()
+	_, err = io.Copy(io.Discard, response.Snapshot)
+	check(err)
+	return result{P50Ms: float64(time.Since(begin).Microseconds()) / 1000}
 }
 
 func serve(index int, directory string, clients, peers []string) {
@@ -102,23 +160,16 @@ func serve(index int, directory string, clients, peers []string) {
 	io.Copy(io.Discard, os.Stdin)
 }
 
-func load(members []string, inFlight int, warmup, duration time.Duration, prepare caller) result {
-	connections := make([]*clientv3.Client, (inFlight+callersPerConnection-1)/callersPerConnection)
-	for index := range connections {
-		client, err := clientv3.New(clientv3.Config{Endpoints: members, DialTimeout: 5 * time.Second})
-		check(err)
-		defer client.Close()
-		connections[index] = client
-	}
+func load(connections []*clientv3.Client, asked request, value string) result {
+	inFlight, warmup, duration := asked.InFlight, asDuration(asked.WarmUpSeconds), asDuration(asked.Seconds)
 	latencies := make([][]float64, inFlight)
 	begin := time.Now().Add(warmup)
 	var callers sync.WaitGroup
 	for caller := range inFlight {
 		callers.Go(func() {
-			call := prepare(connections[caller%len(connections)], caller)
 			for time.Since(begin) < duration {
 				called := time.Now()
-				call()
+				check(call(connections[caller%len(connections)], asked, caller, value))
 				if called.After(begin) {
 					latencies[caller] = append(latencies[caller], float64(time.Since(called).Microseconds())/1000)
 				}
