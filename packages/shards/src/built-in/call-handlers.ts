@@ -6,6 +6,7 @@ import type { Caller, Response } from '../leader/request-queue.ts'
 import type { Shard } from '../leader/shard.ts'
 import { collectApi, dropApi, executeBatchApi, queryBatchApi } from '../protocol/batch-apis.ts'
 import { type CommandRequest, executeApi, queryApi, type QueryRequest } from '../protocol/command-apis.ts'
+import { isThenable } from '../replica/storage-calls.ts'
 import type { Batches } from '../server/batches.ts'
 import { bytesFor, clientHandler, type ClientPorts, ledShard } from '../server/client-handlers.ts'
 import { type ShardDefinition, shardOf } from './definition.ts'
@@ -39,7 +40,7 @@ export function callHandlers(
         executor.query(storage.replicaOf(request), request),
       )
       // After an error, the next leader serves it.
-      return outcome instanceof Promise ? outcome.catch(unavailable).then(responseOf) : responseOf(outcome)
+      return isThenable(outcome) ? outcome.catch(unavailable).then(responseOf) : responseOf(outcome)
     }
     shard.confirmed(read, request.input.length, caller)
   }
