@@ -1,12 +1,13 @@
 /**
- * Sharded, replicated data. The application supplies a definition with tables, commands and queries, or the storage of one replica.
+ * Sharded, replicated data. The application supplies a definition with tables, commands, queries and events, or the storage of one replica.
  *
  * @packageDocumentation
  */
-export { defineShards, shardCommand, shardQuery, shardTable } from './built-in/definition.ts'
+export { defineShards, shardCommand, shardEvent, shardQuery, shardTable } from './built-in/definition.ts'
 export type {
   ShardAt,
   ShardDefinition,
+  ShardEvent,
   ShardProcedure,
   ShardRange,
   ShardTable,
@@ -15,6 +16,7 @@ export type {
 } from './built-in/definition.ts'
 export { serveDefinition } from './built-in/serve-definition.ts'
 export type { ServeDefinitionOptions } from './built-in/serve-definition.ts'
+export type { ShardEventOf, ShardSubscribeOptions } from './built-in/subscription.ts'
 export { connectDefinition } from './built-in/typed-client.ts'
 export type { TypedShardClient } from './built-in/typed-client.ts'
 export type { ShardCallOptions } from './client/calls.ts'

@@ -20,6 +20,8 @@ export interface Limits {
   readonly pinnedBytes: number
   /** The waiting requests and their results. One shard may use a quarter. An eighth more is a reserve for shards that use little. */
   readonly waitingBytes: number
+  /** The waiting requests of subscribers. */
+  readonly subscriberBytes: number
   /** The open snapshots that repair or move replicas. */
   readonly copies: number
   /** The exports and imports that a server leads. */
@@ -40,6 +42,7 @@ export function limitsOf({ maxFrameBytes }: Pick<Transport, 'maxFrameBytes'>): L
     recentBytes: 64 * mebibyte,
     pinnedBytes: 128 * mebibyte,
     waitingBytes: 64 * mebibyte,
+    subscriberBytes: 16 * mebibyte,
     copies: 256,
     backups: 16,
     followedImports: 256,

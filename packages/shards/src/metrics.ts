@@ -32,6 +32,16 @@ export const shardMetrics = [
     help: 'With a definition: 1 while less than minFreeBytes is free, and otherwise 0',
   },
   {
+    name: 'shard_event_bytes',
+    kind: 'gauge',
+    help: "With a definition: bytes of the events that this server's replicas retain, before compression",
+  },
+  {
+    name: 'shard_oldest_event_age_seconds',
+    kind: 'gauge',
+    help: "With a definition: age of the oldest event that this server's replicas retain, by the wall clocks; 0 without one",
+  },
+  {
     name: 'shard_recent_bytes',
     kind: 'gauge',
     help: 'Memory of the recent groups, from which followers catch up',

@@ -6,10 +6,12 @@ import type { Caller, Response } from '../leader/request-queue.ts'
 import type { Shard } from '../leader/shard.ts'
 import { collectApi, dropApi, executeBatchApi, queryBatchApi } from '../protocol/batch-apis.ts'
 import { type CommandRequest, executeApi, queryApi, type QueryRequest } from '../protocol/command-apis.ts'
+import { checkQuery } from '../protocol/event-apis.ts'
 import { isThenable } from '../replica/storage-calls.ts'
 import type { Batches } from '../server/batches.ts'
 import { bytesFor, clientHandler, type ClientPorts, ledShard } from '../server/client-handlers.ts'
 import { type ShardDefinition, shardOf } from './definition.ts'
+import { checkPlace } from './event-handlers.ts'
 import type { Executor } from './executor.ts'
 import type { TableStorage } from './table-storage.ts'
 
@@ -35,6 +37,7 @@ export function callHandlers(
     routed(request).write(request.input, caller, request)
   const query = (request: QueryRequest, caller: Caller): void => {
     const shard = routed(request)
+    if (request.name === checkQuery) return checkPlace(shard, storage, request, caller)
     const read = (): Response | Promise<Response> => {
       const outcome = shard.replica.stored.callNow('query', () =>
         executor.query(storage.replicaOf(request), request),

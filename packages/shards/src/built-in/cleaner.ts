@@ -1,5 +1,5 @@
 import type { CheckedRows } from './checked-rows.ts'
-import { below, type Bounds, receiptsRoot } from './format.ts'
+import { below, type Bounds } from './format.ts'
 
 type Task = () => Promise<void>
 
@@ -10,7 +10,7 @@ export class Cleaner {
   /** By the prefix of their rows. A task replaces one that has not begun. Receipts must not wait for a long compaction. */
   readonly #tasks = { sweeps: new Map<string, Task>(), slow: new Map<string, Task>() }
   readonly #running = new Map<Map<string, Task>, Promise<void>>()
-  /** The generations, or their receipts, that may have deleted rows which still take space. */
+  /** The generations, or their receipts or events, that may have deleted rows which still take space. */
   readonly #uncompacted = new Set<string>()
   #isClosed = false
 
@@ -19,10 +19,10 @@ export class Cleaner {
     this.#fail = fail
   }
 
-  /** @param boundsNow - called when the task begins */
-  sweep(generation: string, boundsNow: () => Bounds): void {
-    this.#add(this.#tasks.sweeps, generation, async () => {
-      if (await this.#clear(boundsNow())) this.hasDeletions(`${generation}/${receiptsRoot}`)
+  /** Deletes expired rows below `prefix`. @param boundsNow - called when the task begins */
+  sweep(prefix: string, boundsNow: () => Bounds): void {
+    this.#add(this.#tasks.sweeps, prefix, async () => {
+      if (await this.#clear(boundsNow())) this.hasDeletions(prefix)
     })
   }
 

@@ -26,7 +26,9 @@ const maxSpareRows = 1_000
 /** Writes in memory. A command's lie above its group's, and those above the stored rows. */
 export class Overlay {
   readonly effects = new Map<string, Uint8Array | undefined>()
-  /** At least what the effects take in a group. */
+  /** In order, each with its label. */
+  readonly events: Row[] = []
+  /** At least what the effects and the events take in a group. */
   bytes = 0
   readonly #source: Source
   readonly #below: Overlay | undefined
@@ -37,10 +39,10 @@ export class Overlay {
     this.#below = below
   }
 
-  /** Whether it only deletes rows, or makes the keys and values below it smaller in total. It reads the rows that it replaces. */
+  /** Whether it only deletes rows, or makes the keys, values and events smaller in total. It reads the rows that it replaces. */
   get freesSpace(): boolean {
-    if ([...this.effects.values()].every((value) => value === undefined)) return true
-    let growth = 0
+    let growth = this.events.reduce((sum, [label, data]) => sum + sizeOf(label, data), 0)
+    if (growth === 0 && this.effects.values().every((value) => value === undefined)) return true
     for (const [row, value] of this.effects)
       growth += sizeOf(row, value) - sizeOf(row, (this.#below ?? this.#source).get(row))
     return growth < 0
@@ -60,8 +62,14 @@ export class Overlay {
     effects.set(row, value)
   }
 
+  emit(event: Row): void {
+    this.events.push(event)
+    this.bytes += framingBytes + sizeOf(event[0], event[1])
+  }
+
   clear(): void {
     this.effects.clear()
+    this.events.length = 0
     this.#index = undefined
     this.bytes = 0
   }

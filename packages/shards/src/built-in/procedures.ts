@@ -7,10 +7,12 @@ import type { QueryRequest } from '../protocol/command-apis.ts'
 import { isThenable } from '../replica/storage-calls.ts'
 import type { Host } from '../server/extension.ts'
 import { parsedInput } from '../server/inputs.ts'
-import type { ShardAt, ShardProcedure } from './definition.ts'
+import type { ShardAt, ShardEvent, ShardProcedure } from './definition.ts'
+import { labelOf } from './event-format.ts'
 import { type Outcome, outcomes } from './format.ts'
 import { TableView } from './table-view.ts'
 import type { Transaction } from './transaction.ts'
+import { encodeValue } from './values.ts'
 
 type Procedure = ShardProcedure<'command' | 'query'>
 type Ports = Pick<Host, 'clock' | 'limits' | 'metrics' | 'report'>
@@ -63,8 +65,9 @@ export function runProcedure(
     return failure(name, error, ports)
   }
   try {
-    const tx: Record<string, TableView> = {}
+    const tx: Record<string, unknown> = {}
     for (const as in procedure.uses) tx[as] = new TableView(procedure.uses[as]!, transaction, request)
+    for (const as in procedure.emits) tx[as] = emitterOf(procedure.emits[as]!, transaction, request.key)
     const answer = runs.run(run, () => procedure.run(tx as never, input as never, atOf(request)))
     const end = (result: unknown): Uint8Array => {
       run.refusals = undefined
@@ -80,6 +83,18 @@ export function runProcedure(
     return isThenable(answer) ? inTime(answer, transaction, ports).then(end).catch(fail) : end(answer)
   } catch (error) {
     return fail(error)
+  }
+}
+
+/** What `tx` has for one type of event. */
+function emitterOf(
+  { name, data: schema }: ShardEvent,
+  transaction: Transaction,
+  key: string | null,
+): (data: unknown) => void {
+  return (data) => {
+    if (transaction.takesWrite())
+      transaction.emit(labelOf(name, key), encodeValue(name, undefined, schema, data, transaction.maxBytes))
   }
 }
 

@@ -3,9 +3,10 @@
  * that no start, copy or import lets a stored row vanish or change without an error.
  */
 import { inspect, isDeepStrictEqual } from 'node:util'
-import { packValue, unpackValue } from '@quorate/store/internal'
+import { packValue, type Schema, unpackValue } from '@quorate/store/internal'
 import { Declined } from '../errors.ts'
-import type { ShardTable } from './definition.ts'
+import type { ShardEvent, ShardTable } from './definition.ts'
+import { eventsIn, logRow, partsOfLabel } from './event-format.ts'
 import { type Outline, SchemaOutline, type Succession } from './outline.ts'
 import { fillsAnyOf } from './values.ts'
 
@@ -13,6 +14,9 @@ const version = 1
 
 /** The key of a server's record. */
 export const recordKey = 'tables'
+
+/** A type of event is recorded as a table with this prefix. */
+const eventPrefix = '#'
 
 /** A dropped table stays, because a rollback brings it back. Each outline has a default that rows may still lack. */
 type Recorded = readonly [name: string, isDeclared: boolean, outlines: readonly Outline[]]
@@ -24,13 +28,17 @@ export interface Objection {
   readonly message: string
 }
 
-/** Compares the tables of a definition with records. */
+/** Compares the tables and events of a definition with records. */
 export class DeclaredTables {
-  readonly #tables: ReadonlyMap<string, { readonly table: ShardTable; readonly outline: SchemaOutline }>
+  readonly #tables: ReadonlyMap<string, { readonly schema: Schema; readonly outline: SchemaOutline }>
 
-  constructor(tables: readonly ShardTable[]) {
+  constructor(tables: readonly ShardTable[], events: readonly ShardEvent[] = []) {
+    const all = [
+      ...tables.map(({ name, value }) => [name, value] as const),
+      ...events.map(({ name, data }) => [eventPrefix + name, data] as const),
+    ]
     this.#tables = new Map(
-      tables.map((table) => [table.name, { table, outline: new SchemaOutline(table.value) }]),
+      all.map(([name, schema]) => [name, { schema, outline: new SchemaOutline(schema) }]),
     )
   }
 
@@ -38,11 +46,14 @@ export class DeclaredTables {
   objectionsTo(record: Uint8Array | undefined): Objection[] {
     const before = decoded(record)
     // A renaming lacks a table and adds an unknown one. A rollback adds none.
-    const added = [...this.#tables.keys()].find((name) => !before.some(([known]) => known === name))
+    const added = this.#tables
+      .keys()
+      .find((name) => !isEvent(name) && !before.some(([known]) => known === name))
     return before.flatMap(([table, isDeclared, outlines]): Objection[] => {
       const own = this.#tables.get(table)
-      if (own !== undefined) return changedDefaults(own.table, own.outline, outlines)
-      if (!isDeclared || added === undefined) return []
+      if (own !== undefined) return changedDefaults(table, own.schema, own.outline, outlines)
+      // A subscriber fails at an event that it lacks.
+      if (!isDeclared || added === undefined || isEvent(table)) return []
       const message = `the definition lacks the table ${table}, which has rows, and adds ${added}. To keep those rows, use the definition that has ${table}. To leave them behind, drop one table and add the other in two deployments, in either order`
       return [{ table, test: () => true, message }]
     })
@@ -82,7 +93,8 @@ function restingIn(outline: SchemaOutline, outlines: readonly Outline[]): Outlin
 }
 
 function changedDefaults(
-  { name, value: schema }: ShardTable,
+  name: string,
+  schema: Schema,
   outline: SchemaOutline,
   outlines: readonly Outline[],
 ): Objection[] {
@@ -94,13 +106,26 @@ function changedDefaults(
       (one): one is Required<Succession> =>
         one.now !== undefined && !isDeepStrictEqual(one.before, one.now.value),
     )
-  return changes.map(({ path, before, now }) => ({
-    table: name,
-    test: fillsAnyOf(schema, new Set([now.schema])),
-    message:
-      `the default of ${[name, ...path].join('.')} has changed from ${shown(before)} to ${shown(now.value)}, which would change the rows that lack that field. ` +
-      'To keep the earlier value in them, first get and set each row under the earlier default. To give them another, first declare the field optional, and set it in each row',
-  }))
+  return changes.map(({ path, before, now }) => {
+    const fills = fillsAnyOf(schema, new Set([now.schema]))
+    const own = name.replace(eventPrefix, '')
+    const change = `the default of ${[own, ...path].join('.')} has changed from ${shown(before)} to ${shown(now.value)}`
+    if (isEvent(name))
+      return {
+        table: logRow,
+        test: (block) =>
+          eventsIn(block)!.some(([label, data]) => partsOfLabel(label)[0] === own && fills(data)),
+        message: `${change}, which would change the events that lack that field. Keep the earlier default until they have been deleted, and pass the new value when you emit one`,
+      }
+    const message =
+      `${change}, which would change the rows that lack that field. ` +
+      'To keep the earlier value in them, first get and set each row under the earlier default. To give them another, first declare the field optional, and set it in each row'
+    return { table: name, test: fills, message }
+  })
+}
+
+function isEvent(name: string): boolean {
+  return name.startsWith(eventPrefix)
 }
 
 function earlierThan({ places }: SchemaOutline, outlines: readonly Outline[]): Outline[] {

@@ -25,12 +25,12 @@ export class TableStorage implements ShardStorage {
   /** The server starts it once it has locked the disk. @throws SHARD_STORAGE_MISMATCH, SHARD_STORAGE_FAILED */
   async start(
     definition: ShardDefinition,
-    ports: Pick<TablePorts, 'checkRoomForCopy' | 'cleaner' | 'rows'>,
+    ports: Pick<TablePorts, 'checkRoomForCopy' | 'cleaner' | 'clock' | 'rows'>,
   ): Promise<void> {
     const { name, numPartitions: shards } = definition.topic
     // A generation begins with a digit, and so with no other key's prefix.
     const newGeneration = (): string => String(++this.#lastGeneration)
-    const tables = new DeclaredTables(definition.tables)
+    const tables = new DeclaredTables(definition.tables, Object.values(definition.events))
     this.#rows = ports.rows
     await this.#checkFormat()
     const used = [...(await this.#textsBelow('replica')).values()]
@@ -41,6 +41,20 @@ export class TableStorage implements ShardStorage {
       this.#lastGeneration = Math.max(this.#lastGeneration, Number(generation))
     for (const generation of used) ports.cleaner.hasDeletions(generation)
     for (const generation of unused) ports.cleaner.discard(generation)
+  }
+
+  /** This server's record of its tables. */
+  get record(): Uint8Array {
+    return this.#ports.record
+  }
+
+  get replicas(): Iterable<TableReplica> {
+    return this.#replicas.values()
+  }
+
+  /** The replica may have been removed. */
+  interrupt(partition: PartitionName): void {
+    this.#replicas.get(keyOf(partition))?.feed.interrupt()
   }
 
   /** The server has opened it. */

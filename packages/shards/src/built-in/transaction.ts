@@ -71,6 +71,11 @@ export class Transaction {
     if (this.overlay.bytes > this.maxBytes) throw tooLarge(this.maxBytes)
   }
 
+  emit(label: string, data: Uint8Array): void {
+    this.overlay.emit([label, data])
+    if (this.overlay.bytes > this.maxBytes) throw tooLarge(this.maxBytes)
+  }
+
   /** Runs `read`, which calls {@link rows} once. */
   range<Result>(read: () => Promise<Result>): Promise<Result> {
     const { promise, resolve } = Promise.withResolvers<Result>()
@@ -116,5 +121,8 @@ export class Transaction {
 }
 
 export function tooLarge(maxBytes: number): ShardError {
-  return new ShardError('SHARD_LIMIT_EXCEEDED', `its writes and its result take more than ${maxBytes} bytes`)
+  return new ShardError(
+    'SHARD_LIMIT_EXCEEDED',
+    `its writes, events and result take more than ${maxBytes} bytes`,
+  )
 }

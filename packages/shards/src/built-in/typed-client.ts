@@ -1,14 +1,26 @@
+import { setMaxListeners } from 'node:events'
+import { errorCode } from '@quorate/base'
+import { processWarnings } from '@quorate/base/internal'
 import { Refusal } from '@quorate/store'
 import { CallBatches } from '../client/call-batches.ts'
-import { type ShardCallOptions, signalOf } from '../client/calls.ts'
+import { Calls, type ShardCallOptions, signalOf } from '../client/calls.ts'
 import { type ConnectShardsOptions, openClient, packInput, unpackResult } from '../client/connect-shards.ts'
 import type { ShardName } from '../client/routes.ts'
 import { uniqueId } from '../client/unique-id.ts'
 import { ShardError } from '../errors.ts'
 import { executeBatchApi, queryBatchApi } from '../protocol/batch-apis.ts'
 import { executeApi, executeByNumberApi, queryApi } from '../protocol/command-apis.ts'
+import { type Checked, checkQuery, type Place } from '../protocol/event-apis.ts'
+import { errorReporter } from '../server/signals.ts'
 import { checkDefinition, type ShardDefinition, shardOf, type ShardProcedure } from './definition.ts'
+import { encodeCursor } from './event-format.ts'
 import { type Outcome, outcomes } from './format.ts'
+import {
+  type ShardEventOf,
+  type ShardSubscribeOptions,
+  Subscription,
+  type SubscriptionPorts,
+} from './subscription.ts'
 import { checkKey } from './table-view.ts'
 
 type Arguments<Input> = {} extends Input
@@ -50,6 +62,18 @@ export interface TypedShardClient<
   readonly attempt: Callers<Definition['commands'], never>
   /** Runs a linearizable query. It throws as `execute` does, but has no unknown outcome. */
   readonly read: Callers<Definition['queries'], Refusal>
+  /**
+   * Yields each acknowledged event once, in its shard's order, and only as fast as it is consumed. Shards have no order among them. It
+   * outlasts elections and outages, and warns of an unavailable shard while the others continue. `signal`, `return()` and `close` end it
+   * at once. An error ends it for all shards, and skips no event.
+   *
+   * @throws TypeError for an invalid cursor, or a definition without events; SHARD_HISTORY_GONE, SHARD_HISTORY_LOST,
+   *   SHARD_EVENT_UNREADABLE, SHARD_DEFINITION_MISMATCH, SHARD_NOT_FOUND, SHARD_NOT_AUTHORIZED, SHARD_CLOSED; SHARD_INPUT_INVALID from a
+   *   leader of release 0.13
+   */
+  subscribe(options?: ShardSubscribeOptions): AsyncIterableIterator<ShardEventOf<Definition['events']>>
+  /** For each shard by its number, the cursor after every event that was acknowledged before the call. It throws as a query does. */
+  cursors(options?: ShardCallOptions): Promise<string[]>
   /** Like `ShardClient.export`, for the shard with this number. */
   export(shard: number, options?: ShardCallOptions): AsyncIterable<Uint8Array>
   /** Like `ShardClient.import`. @throws also SHARD_STORAGE_MISMATCH for the export of another name, number, count or storage, or with a renamed table or a changed default; SHARD_DISK_FULL */
@@ -58,7 +82,7 @@ export interface TypedShardClient<
     source: Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
     options?: ShardCallOptions,
   ): Promise<void>
-  /** Closes the connections. Pending calls reject with SHARD_CLOSED or SHARD_OUTCOME_UNKNOWN. Idempotent. */
+  /** Ends the subscriptions, and closes the connections. Pending calls reject with SHARD_CLOSED or SHARD_OUTCOME_UNKNOWN. Idempotent. */
   close(): Promise<void>
 }
 
@@ -66,6 +90,8 @@ type Call = (name: string, target: unknown, input: unknown, options?: ShardCallO
 
 /** A floor that has refused this many new deadlines moves faster than any clock. */
 const maxDeadlines = 3
+/** A subscription repeats the requests of all its shards for as long as an outage lasts. */
+const subscriptionBackoffMs = 1_000
 
 /**
  * Creates a typed client of the servers that `serveDefinition` has started. It connects on the first call.
@@ -146,11 +172,17 @@ export function connectAs<Definition extends ShardDefinition>(
     )
   }
 
-  const query: Call = async (name, target, given = {}, how) => {
+  const query = async (
+    name: string,
+    target: unknown,
+    given: unknown = {},
+    how?: ShardCallOptions,
+    by = calls,
+  ): Promise<unknown> => {
     const signal = signalOf(name, how)
     const { key, shard } = routed(name, target)
     const input = packInput(given, inputBytes)
-    const { response } = await calls.sendUntilKnown(shard, queryApi, () => ({ shards, name, key, input }), {
+    const { response } = await by.sendUntilKnown(shard, queryApi, () => ({ shards, name, key, input }), {
       isRepeatable: true,
       signal,
       inBatch: (route, dueMs) =>
@@ -159,14 +191,59 @@ export function connectAs<Definition extends ShardDefinition>(
     return valueOf(unpackResult(response) as Outcome)
   }
 
+  const check = async (
+    shard: number,
+    place: Place | null,
+    recordChecksum: number,
+    signal?: AbortSignal,
+    by = calls,
+  ): Promise<Checked> => {
+    try {
+      return (await query(checkQuery, { shard }, { place, recordChecksum }, { signal }, by)) as Checked
+    } catch (cause) {
+      if (errorCode(cause) !== 'SHARD_INPUT_INVALID') throw cause
+      const message = `the leader of ${topicName}-${shard} is of an earlier release, which has no events; upgrade the servers first, and after a rollback rebuild what depends on the events`
+      throw new ShardError('SHARD_INPUT_INVALID', message, { cause })
+    }
+  }
+
+  const cursors = async (how?: ShardCallOptions): Promise<string[]> => {
+    const given = signalOf('cursors', how)
+    // Each shard's call listens to it.
+    const signal = given && AbortSignal.any([given])
+    if (signal !== undefined) setMaxListeners(0, signal)
+    const cursorOf = async (shard: number): Promise<string> =>
+      encodeCursor(shard, (await check(shard, null, -1, signal))[0])
+    return Promise.all(Array.from({ length: shards }, (_, shard) => cursorOf(shard)))
+  }
+
+  const closing = new AbortController()
+  setMaxListeners(0, closing.signal)
+  const patient = new Calls(ports, subscriptionBackoffMs)
+  const subscriptionPorts: SubscriptionPorts = {
+    ...ports,
+    closed: closing.signal,
+    report: errorReporter(options.logger ? ports.logger : processWarnings(() => true, clock), clock),
+    readerWith: (signal) => ({
+      check: (shard, place, recordChecksum) => check(shard, place, recordChecksum, signal, patient),
+      routeTo: (shard) => patient.retry(signal, async () => ports.routes.to(numbered(shard))),
+    }),
+  }
+  const close = (): Promise<void> => {
+    closing.abort()
+    return client.close()
+  }
+
   return {
     execute: callersOf(definition.commands, throwingRefusals(attempt)),
     attempt: callersOf(definition.commands, attempt),
     read: callersOf(definition.queries, throwingRefusals(query)),
+    subscribe: (how = {}) => new Subscription(definition, how, subscriptionPorts) as never,
+    cursors,
     export: (shard, how) => client.export(numbered(shard), how),
     import: async (shard, source, how) => client.import(numbered(shard), source, how),
-    close: () => client.close(),
-    [Symbol.asyncDispose]: () => client.close(),
+    close,
+    [Symbol.asyncDispose]: close,
   }
 }
 

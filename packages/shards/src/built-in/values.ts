@@ -1,4 +1,4 @@
-/** Between a table's schema and its stored values. A value passes its schema on every read, so no schema may transform it. */
+/** Between the schema of a table or an event, and its stored values. A value passes its schema on every read, so no schema may transform it. */
 import { isDeepStrictEqual } from 'node:util'
 import { errorMessage, isInstance } from '@quorate/base/internal'
 import {
@@ -21,7 +21,7 @@ import { type Reader, readerWith, writing } from './variants.ts'
 const reading = readerWith(hasConstantDefault)
 
 /** @throws TypeError */
-export function checkValueSchema(table: string, root: Schema): void {
+export function checkValueSchema(caller: string, name: string, root: Schema): void {
   const check = (schema: Schema): void => {
     const def = defOf(schema)
     // Even `trim` would change what is read once it is added, and could break an earlier check.
@@ -42,16 +42,19 @@ export function checkValueSchema(table: string, root: Schema): void {
       eachNested(root, visit)
     }
   } catch (cause) {
-    throw new TypeError(`shardTable: the schema of ${table} is not supported: ${errorMessage(cause)}`, {
+    throw new TypeError(`${caller}: the schema of ${name} is not supported: ${errorMessage(cause)}`, {
       cause,
     })
   }
 }
 
-/** @throws SHARD_VALUE_INVALID; SHARD_LIMIT_EXCEEDED for a value that is far larger than `maxBytes` */
+/**
+ * @param key - undefined for an event
+ * @throws SHARD_VALUE_INVALID; SHARD_LIMIT_EXCEEDED for a value that is far larger than `maxBytes`
+ */
 export function encodeValue(
-  table: string,
-  key: string,
+  name: string,
+  key: string | undefined,
   schema: Schema,
   value: unknown,
   maxBytes = Infinity,
@@ -60,17 +63,25 @@ export function encodeValue(
     return packWithin(parsed(writing(schema, isLarge(value)), value), maxBytes)
   } catch (cause) {
     if (cause instanceof TooLargeError) throw tooLarge(maxBytes)
-    throw invalid(`the new value of ${JSON.stringify(key)} in ${table}`, cause)
+    throw invalid(
+      key === undefined ? `the event ${name}` : `the new value of ${JSON.stringify(key)} in ${name}`,
+      cause,
+    )
   }
 }
 
 /** @throws SHARD_VALUE_INVALID */
 export function decodeValue(table: string, key: string, schema: Schema, bytes: Uint8Array): unknown {
   try {
-    return read(reading, schema, bytes)
+    return readValue(schema, bytes)
   } catch (cause) {
     throw invalid(`the stored value of ${JSON.stringify(key)} in ${table}`, cause)
   }
+}
+
+/** @throws an Error that lists the first issues */
+export function readValue(schema: Schema, bytes: Uint8Array): unknown {
+  return read(reading, schema, bytes)
 }
 
 /** @returns whether a read of a stored value fills in one of these defaults */

@@ -42,7 +42,7 @@ export interface ConnectShardsOptions {
   readonly credentials?: LoginCredentials
   /** Milliseconds for one call with its retries, or for one piece of an export or import. @default 30_000 */
   readonly timeoutMs?: number
-  /** Receives each retry at `debug`. @default silentLogger */
+  /** Receives each retry at `debug`, and the warnings of subscriptions. @default those warnings go to `process.emitWarning` */
   readonly logger?: Logger
   /** @default systemClock */
   readonly clock?: Clock

@@ -8,6 +8,7 @@ import t from 'tap'
 import { z } from 'zod'
 import { CheckedRows } from '../../src/built-in/checked-rows.ts'
 import { Cleaner } from '../../src/built-in/cleaner.ts'
+import { decodeCursor, encodeCursor, eventsIn, logRow } from '../../src/built-in/event-format.ts'
 import { Executor } from '../../src/built-in/executor.ts'
 import { encodeEffects, packEffects, revision, unpackEffects } from '../../src/built-in/format.ts'
 import { TableStorage } from '../../src/built-in/table-storage.ts'
@@ -22,9 +23,11 @@ import {
   queryApi,
   roomApi,
 } from '../../src/protocol/command-apis.ts'
+import { readEventsApi } from '../../src/protocol/event-apis.ts'
 import { appendShardsApi, confirmApi } from '../../src/protocol/frame-apis.ts'
 import type { Host } from '../../src/server/extension.ts'
 import { MemoryDatabase } from '../support/memory-database.ts'
+import { ledgerIn } from './events/ledger.ts'
 import { counters } from './service.ts'
 
 const hex = (bytes: Uint8Array | readonly Uint8Array[]) => Buffer.concat([bytes].flat()).toString('hex')
@@ -37,6 +40,7 @@ function fixture(name: string, lines: readonly string[]) {
 
 const fail = (error: unknown) => t.error(error)
 const nowMs = 1_800_000_000_000
+const clock = { ...systemClock, now: () => 0, wallTime: () => nowMs }
 const shard = { topicName: 'marks', topicId: 'AbCdEfGhIjKlMnOpQrSt-_', partitionId: 0 }
 const call = (sequence: number, name: string, input: object): CommandRequest => ({
   ...shard,
@@ -63,16 +67,18 @@ async function open(stored: Map<string, Uint8Array>, definition: ShardDefinition
   await storage.start(definition, {
     rows,
     cleaner: new Cleaner(rows, fail),
+    clock,
     checkRoomForCopy: async () => {},
   })
+  let mark = 2 ** 40
   const host = {
-    clock: { ...systemClock, wallTime: () => nowMs },
+    clock,
     limits: limitsOf({}),
     store: { image: { partitions: { rows: { count: () => 1 } } } },
   }
   return {
     replica: await storage.open(keyOf(shard), shard),
-    executor: new Executor(counters, host as unknown as Host),
+    executor: new Executor(definition, host as unknown as Host, () => ++mark),
   }
 }
 
@@ -131,6 +137,64 @@ t.test('the record of the tables, version 1, is written and read', async (t) => 
   await t.rejects(open(stored, withDefault(true)), /the default of counts.isPublic has changed/)
   await new CheckedRows(new MemoryDatabase(stored), fail).write([['tables', packValue([2])]])
   await t.rejects(open(stored), { code: 'SHARD_STORAGE_MISMATCH', message: /later release/ })
+})
+
+t.test('the rows of events and the cursor, version 1, are written and read', async (t) => {
+  const stored = new Map<string, Uint8Array>()
+  const { replica, executor } = await open(stored, ledgerIn())
+  for (const request of [
+    call(0, 'pay', { cents: [1, 2] }),
+    { ...call(1, 'note', { length: 1 }), key: null },
+  ]) {
+    const { change } = await executor.prepare(replica, [request], undefined)
+    await replica.apply([unpackValue(change!)], Uint8Array.of(7), revision)
+  }
+  const rows = [...stored].filter(([key]) => key.includes(logRow) || key === 'tables')
+  const lines = [
+    encodeCursor(3, [0, 1, 2 ** 40 + 1]),
+    ...rows.map(([key, value]) => `${key} ${hex(value)}`).toSorted(),
+  ]
+  const [cursor, ...recorded] = fixture('events.txt', lines)
+  t.strictSame(lines, [cursor, ...recorded])
+
+  const old = recorded
+    .map((line) => line.split(' '))
+    .map(([key, value]) => [key!, Buffer.from(value!, 'hex')] as const)
+  const { log } = (await open(new Map(old), ledgerIn())).replica.feed
+  const events = (await log.read(0, log.bounds.end)).flatMap((block) => eventsIn(block)!)
+  t.same(
+    events.map(([label, data]) => [label, unpackValue(data)]),
+    [
+      ['Paid/é', { cents: 1 }],
+      ['Paid/é', { cents: 2 }],
+      ['Noted', 'x'],
+    ],
+  )
+  const { shard: number, place } = decodeCursor(cursor!)!
+  t.strictSame([number, log.has(place), log.has([0, 2, place[2]])], [3, true, false])
+})
+
+t.test('the events of a later release are refused, and nothing is stored', async (t) => {
+  const { replica } = await open(new Map())
+  const applied = replica.apply([encodeEffects([[logRow, Uint8Array.of(2)]])], Uint8Array.of(7), revision)
+  await t.rejects(applied, { code: 'SHARD_STORAGE_MISMATCH', message: /events are from a later release/ })
+  t.equal(replica.version(), undefined)
+})
+
+t.test('the request of a subscriber keeps its bytes', async (t) => {
+  const request = {
+    topicName: shard.topicName,
+    topicId: shard.topicId,
+    wanted: [
+      [0, 0, 0],
+      [1, 2, 2 ** 40],
+      [2, 1, 3],
+    ],
+    waitMs: 5_000,
+    maxBytes: 1_000,
+  }
+  const frames = await framesOf([[readEventsApi, request, [[], null, [Uint8Array.of(1)]]]])
+  t.strictSame(frames, fixture('event-frames.txt', frames))
 })
 
 t.test('a command by number keeps its bytes', async (t) => {

@@ -9,6 +9,7 @@ import {
   shardCommand,
   shardQuery,
   shardTable,
+  type ShardTable,
 } from '../../src/index.ts'
 
 type Same<A, B> = 0 extends 1 & A ? false : [A, B] extends [B, A] ? true : false
@@ -26,14 +27,23 @@ const age = shardQuery({ users }, {}, (tx, _, { key }) => {
   return tx.users.get(key)?.age
 })
 
+const getterOf = <Table extends ShardTable>(table: Table) =>
+  shardCommand({ table }, {}, (tx, _, { key }) => tx.table.get(key))
+
 t.test('a client has the types of its definition', async (t) => {
   const options = { servers: ['unused:1'] }
-  const definition = defineShards({ name: 'users', shards: 2, commands: { rename }, queries: { age } })
+  const definition = defineShards({
+    name: 'users',
+    shards: 2,
+    commands: { rename, get: getterOf(users) },
+    queries: { age },
+  })
   await using client = connectDefinition(definition, options)
   type Result<Call extends (...all: never[]) => unknown> = Awaited<ReturnType<Call>>
   true satisfies Same<Result<typeof client.execute.rename>, number>
   true satisfies Same<Result<typeof client.attempt.rename>, number | Refusal<'same', { name: string }>>
   true satisfies Same<Result<typeof client.read.age>, number | undefined>
+  true satisfies Same<Result<typeof client.execute.get>, { name: string; age: number } | undefined>
   await client.close()
   // @ts-expect-error the input is required
   await t.rejects(client.execute.rename('ann'), { code: 'SHARD_CLOSED' })

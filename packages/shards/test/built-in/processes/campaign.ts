@@ -1,5 +1,5 @@
 // Runs a definition on real processes: `faults`, `disks` (which mounts small file systems, and so needs root), `size`, `level`, `heap`,
-// or `upgrade PATH` and `crashes PATH` with an installed checkout of the last release.
+// `events`, `retention`, or `upgrade PATH`, `upgradeEvents PATH` and `crashes PATH` with an installed checkout of the last release.
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
@@ -8,7 +8,10 @@ import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '@quorate/testkit'
+import { connectDefinition } from '../../../src/index.ts'
 import { deploy, ids } from './deployment.ts'
+import { dayMs, withEvents } from './events/definition.ts'
+import { keepReadModel } from './events/read-model.ts'
 import { heavyCalls } from './heavy-calls.ts'
 
 const megabyte = 1_000_000
@@ -49,12 +52,12 @@ const campaigns: Record<string, () => Promise<void>> = {
     const release = resolve(process.argv[3]!, 'packages/shards')
     const folder = `${release}/test/built-in/processes`
     const { underWrites, elect, replace, client, servers } = await deploy(root, stack, { folder })
-    const [{ connectDefinition }, { service }] = await Promise.all([
+    const [earlier, { service }] = await Promise.all([
       import(`${release}/src/index.ts`),
       import(`${folder}/definition.ts`),
     ])
     const old = stack.use(
-      connectDefinition(service, { servers: ids.map((id) => servers.get(id)!.task!.listen) }),
+      earlier.connectDefinition(service, { servers: ids.map((id) => servers.get(id)!.task!.listen) }),
     )
     const steps = [
       ...ids.map((id) => [`upgrade ${id}`, () => replace(id, 'SIGTERM')] as const),
@@ -78,6 +81,57 @@ const campaigns: Record<string, () => Promise<void>> = {
       )
       console.log(`${name}:`, seen, byNumber, `in ${Math.round(performance.now() - startMs)} ms`)
       assert.deepEqual(seen.errors, {})
+    }
+  },
+
+  async events() {
+    const deployment = await deploy(root, stack, { keepEventsMs: dayMs })
+    const seen = await keepReadModel(root, deployment, {
+      kills: 20,
+      pauseMs: 0,
+      work: () => deployment.disturb(50, 5),
+    })
+    console.log('20 killed subscribers, 50 elections, a rolling restart and 5 killed leaders:', seen)
+  },
+
+  /** A server of the last release replicates and copies events, and refuses subscribers. */
+  async upgradeEvents() {
+    const folder = resolve(process.argv[3]!, 'packages/shards/test/built-in/processes')
+    const { underWrites, replace, elect, servers, partitions } = await deploy(root, stack, { folder })
+    const addresses = ids.map((id) => servers.get(id)!.task!.listen)
+    const client = stack.use(connectDefinition(withEvents(), { servers: addresses }))
+    await assert.rejects(client.subscribe().next(), {
+      code: 'SHARD_INPUT_INVALID',
+      message: /upgrade the servers/,
+    })
+    const seen = await underWrites(async () => {
+      for (const id of [11, 12]) await replace(id, 'SIGTERM', undefined, { keepEventsMs: dayMs })
+    }, 5)
+    for (const shard of [0, 1, 2]) while (partitions()[shard]!.leader === 13) await elect(shard)
+    const after = await client.cursors()
+    const counts = await Array.fromAsync({ length: 100 }, () => client.execute.add('later'))
+    // The server of the last release is the only one that has the events, until the others have copied them.
+    for (const id of [11, 12]) await servers.get(id)!.kill('SIGTERM')
+    for (const id of [11, 12]) rmSync(`${root}/disk-${id}`, { recursive: true })
+    await Promise.all([11, 12].map((id) => servers.get(id)!.start()))
+    await eventually('the copies have ended', () => client.read.count('later'), { timeoutMs: 60_000 })
+    await replace(13, 'SIGTERM', undefined, { keepEventsMs: dayMs })
+    const received: unknown[] = []
+    for await (const { data } of client.subscribe({ after })) if (received.push(data) === counts.length) break
+    assert.deepEqual([received, seen.errors], [counts, {}])
+    console.log('the events have passed through the last release:', seen)
+  },
+
+  async retention() {
+    const { servers } = await deploy(root, stack, { keepEventsMs: 60_000 })
+    const addresses = ids.map((id) => servers.get(id)!.task!.listen)
+    const client = stack.use(connectDefinition(withEvents(60_000), { servers: addresses }))
+    for (let minute = 1; minute <= 10; minute++) {
+      const endMs = performance.now() + 60_000
+      const emit = (index: number) =>
+        Promise.all([client.execute.emit(`${index}`, { bytes: 1_000 }), sleep(40)])
+      const count = await repeat(32, (index) => performance.now() < endMs && emit(index))
+      console.log(`minute ${minute}: ${count} events of 1,000 bytes, megabytes`, usedMegabytes())
     }
   },
 

@@ -13,6 +13,8 @@ export const ids = [11, 12, 13]
 
 interface Options {
   readonly minFreeBytes?: number
+  /** With it, the servers' definition has events. */
+  readonly keepEventsMs?: number
   readonly execArgv?: string[]
   /** The folder with the `server.ts` that the servers run first. */
   readonly folder?: string
@@ -20,7 +22,7 @@ interface Options {
 
 /** Three servers in processes, with default timeouts. The controller and the client run in this one. */
 export async function deploy(root: string, stack: AsyncDisposableStack, options: Options = {}) {
-  const { minFreeBytes = 1_000_000, execArgv = [], folder = import.meta.dirname } = options
+  const { minFreeBytes = 1_000_000, keepEventsMs, execArgv = [], folder = import.meta.dirname } = options
   const peers = { 1: await freeAddress() }
   const path = `${root}/controller`
   const voter = stack.use(await openStore(controller, { id: 1, peers, path, logger: silentLogger }))
@@ -33,7 +35,7 @@ export async function deploy(root: string, stack: AsyncDisposableStack, options:
     )
   for (const id of ids) {
     const task = { id, peers, listen: await freeAddress(), path: `${root}/disk-${id}`, minFreeBytes }
-    create(folder, task)
+    create(folder, { ...task, keepEventsMs })
   }
   await Promise.all(ids.map((id) => servers.get(id)!.start()))
   await voter.execute.createTopics({ topics: [service.topic] })
@@ -88,9 +90,14 @@ export async function deploy(root: string, stack: AsyncDisposableStack, options:
   }
 
   /** Restarts a server with the code in the folder `from`. */
-  async function replace(id: number, signal: 'SIGKILL' | 'SIGTERM', from = import.meta.dirname) {
+  async function replace(
+    id: number,
+    signal: 'SIGKILL' | 'SIGTERM',
+    from = import.meta.dirname,
+    more: Partial<Task> = {},
+  ) {
     await servers.get(id)!.kill(signal)
-    create(from, servers.get(id)!.task!)
+    create(from, { ...servers.get(id)!.task!, ...more })
     await servers.get(id)!.start()
     await healed()
   }

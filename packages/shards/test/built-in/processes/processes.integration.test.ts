@@ -4,15 +4,23 @@ import { until } from '@quorate/testkit'
 import t from 'tap'
 import { codeOf } from '../../support/cluster.ts'
 import { deploy, ids } from './deployment.ts'
+import { dayMs } from './events/definition.ts'
+import { keepReadModel } from './events/read-model.ts'
 import { heavyCalls } from './heavy-calls.ts'
 
 const timeout = 240_000
 
-t.test('elections, restarts and a killed leader give the callers no error', { timeout }, async (t) => {
+t.test('elections, restarts and kills give no error, and each event once', { timeout }, async (t) => {
   await using stack = new AsyncDisposableStack()
-  const { underWrites, disturb } = await deploy(t.testdir(), stack)
-  const { increments, errors } = await underWrites(() => disturb(6, 1), 20)
-  t.strictSame([increments > 0, errors], [true, {}])
+  const root = t.testdir()
+  const deployment = await deploy(root, stack, { keepEventsMs: dayMs })
+  const work = () => deployment.disturb(6, 1)
+  const { increments, errors, events } = await keepReadModel(root, deployment, {
+    kills: 3,
+    pauseMs: 20,
+    work,
+  })
+  t.strictSame([increments > 0, errors, events], [true, {}, increments])
 })
 
 t.test('no input or result ends a server with a heap of 500 MiB', { timeout }, async (t) => {

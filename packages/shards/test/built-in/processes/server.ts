@@ -5,6 +5,7 @@ import { openStore } from '@quorate/store'
 import { readTask, serve } from '@quorate/testkit'
 import { serveDefinition } from '../../../src/index.ts'
 import { service } from './definition.ts'
+import { withEvents } from './events/definition.ts'
 
 export interface Task {
   readonly id: number
@@ -12,11 +13,16 @@ export interface Task {
   readonly listen: string
   readonly path: string
   readonly minFreeBytes: number
+  /** With it, the definition has events. */
+  readonly keepEventsMs?: number | undefined
 }
 
-const { peers, ...task } = readTask() as Task
+const { peers, keepEventsMs, ...task } = readTask() as Task
 const store = await openStore(controller, { peers })
-const server = await serveDefinition(service, { ...task, store })
+const server = await serveDefinition(keepEventsMs === undefined ? service : withEvents(keepEventsMs), {
+  ...task,
+  store,
+})
 void server.broker.failed.then((error) => {
   console.error(error)
   process.exit(1)
