@@ -1,6 +1,8 @@
-import { errorCode } from '@quorate/base'
+import { errorCode, silentLogger } from '@quorate/base'
+import { randomId } from '@quorate/base/internal'
 import type { Run } from '../../../broker/test/shards/simulation/run.ts'
 import { decodeEffects } from '../../src/built-in/format.ts'
+import { connectAs } from '../../src/built-in/typed-client.ts'
 import {
   type Chunks,
   encodeSnapshot,
@@ -13,7 +15,7 @@ import { drawMark, nameOf } from './marks.ts'
 import type { Observer } from '../../../broker/test/shards/simulation/observer.ts'
 import { padding } from './storage.ts'
 import type { Lists } from './system.ts'
-import { chunksOf, connectLists, drawKeys, marksIn } from './tables/definition.ts'
+import { asPlainClient, chunksOf, drawKeys, type ListsClient, listsIn, marksIn } from './tables/definition.ts'
 
 type Client = ShardClient<string, number, null, string[]>
 
@@ -30,6 +32,11 @@ const expectedOfCommands = /^(SHARD_(LEADERS_LOST|DISK_FULL|OUTCOME_UNKNOWN)|par
 const maxPending = 8
 /** Between two steps of the load. */
 const maxIntervalMs = 300
+
+interface Reach {
+  readonly isCutFrom?: (machine: number) => boolean
+  readonly timeoutMs?: number
+}
 
 /** An export. */
 interface Backup {
@@ -54,12 +61,14 @@ export class Clients {
   readonly reader: Client
   /** It has the default timeout, and so outlasts a backlog. */
   readonly patient: Client
+  /** With tables, the key of each shard's calls. */
+  readonly keys: readonly string[]
+  /** It is odd from the deletion of a topic until the next has been created. */
+  era = 0
   readonly #run: Run<Lists>
   readonly #observer: Observer
-  readonly #all: Client[] = []
+  readonly #all: Pick<Client, 'close'>[] = []
   readonly #histories: History[] = []
-  /** With tables, the key of each shard's calls. */
-  readonly #keys: readonly string[]
   #serial = 0
   #pausedUntilMs = Infinity
   #isClosed = false
@@ -67,7 +76,7 @@ export class Clients {
   constructor(run: Run<Lists>, machines: readonly number[], observer: Observer) {
     this.#run = run
     this.#observer = observer
-    this.#keys = run.system.hasTables ? drawKeys(run.random, run.system.shardCount) : []
+    this.keys = run.system.hasTables ? drawKeys(run.random, run.system.shardCount) : []
     this.shards = [...run.system.names.keys()]
     this.writer = this.connect(machines, { isCutFrom: (machine) => machine === this.onlyRead })
     this.reader = this.connect(machines.toReversed())
@@ -79,24 +88,24 @@ export class Clients {
     return this.#histories.reduce((sum, { pending }) => sum + pending, 0)
   }
 
-  connect(
-    machines: readonly number[],
-    { isCutFrom, timeoutMs = 3_000 }: { isCutFrom?: (machine: number) => boolean; timeoutMs?: number } = {},
-  ): Client {
+  connect(machines: readonly number[], how: Reach = {}): Client {
     const { system, random } = this.#run
-    const name = `client-${this.#all.length}`
-    const options = {
-      servers: machines.map((machine) => `broker-${machine}:1`),
-      transport: system.wires.transport(name, isCutFrom),
-      timeoutMs,
-      clock: system.clocks.of(name, system.cluster.clock),
-      random,
-    }
-    const client = (
-      system.hasTables
-        ? connectLists(options, this.#keys, random, () => this.refusalShare)
-        : connectShards(options)
-    ) as Client
+    if (system.hasTables)
+      return asPlainClient(
+        this.connectTyped(machines, how),
+        this.keys,
+        random,
+        () => this.refusalShare,
+      ) as Client
+    const client: Client = connectShards(this.#optionsOf(machines, how))
+    this.#all.push(client)
+    return client
+  }
+
+  connectTyped(machines: readonly number[], how: Reach = {}): ListsClient {
+    const { system, random } = this.#run
+    const definition = listsIn(system.shardCount, system.keepEventsMs)
+    const client = connectAs(randomId(random), definition, this.#optionsOf(machines, how))
     this.#all.push(client)
     return client
   }
@@ -117,7 +126,7 @@ export class Clients {
 
   /** @returns its mark */
   async write(shard: number, client = this.writer, signal = this.#drawSignal()): Promise<string | undefined> {
-    const mark = drawMark(this.#run.random, ++this.#serial)
+    const mark = this.#drawMark()
     const length = await this.#record('write', shard, [mark], (name) => client.write(name, mark, { signal }))
     return length === undefined ? undefined : mark
   }
@@ -158,9 +167,9 @@ export class Clients {
 
   /** A backup of several pieces, whose marks no other import has. */
   variantOf({ header, marks: originals }: Backup, shard = 0): Backup {
-    const marks = originals.map(() => drawMark(this.#run.random, ++this.#serial))
+    const marks = originals.map(() => this.#drawMark())
     const chunks = this.#run.system.hasTables
-      ? chunksOf(shard, this.#keys, marks)
+      ? chunksOf(shard, this.keys, marks, this.#run.system.keepEventsMs && this.#serial)
       : marks.map((mark) => Buffer.from(mark))
     return { header, marks, pieces: encodeSnapshot(header, [padding, ...chunks]) }
   }
@@ -168,6 +177,26 @@ export class Clients {
   async close(): Promise<void> {
     this.#isClosed = true
     await Promise.all(this.#all.map((client) => client.close()))
+  }
+
+  #optionsOf(machines: readonly number[], { isCutFrom, timeoutMs = 3_000 }: Reach) {
+    const { system, random } = this.#run
+    const name = `client-${this.#all.length}`
+    return {
+      servers: machines.map((machine) => `broker-${machine}:1`),
+      transport: system.wires.transport(name, isCutFrom),
+      timeoutMs,
+      clock: system.clocks.of(name, system.cluster.clock),
+      random,
+      logger: silentLogger,
+    }
+  }
+
+  #drawMark(): string {
+    const { system, random } = this.#run
+    const mark = drawMark(random, ++this.#serial)
+    system.drawnMs.set(mark, system.cluster.clock.now())
+    return mark
   }
 
   #drawSignal(): AbortSignal | undefined {

@@ -29,7 +29,22 @@ export class History {
   readonly #operations: Operation[] = []
   /** The writes that had changed a replica when their outcome was reported as unknown. */
   readonly #orphans: string[] = []
+  /** The marks that subscribers have received, with their places. */
+  readonly #delivered: (readonly [index: number, mark: string])[] = []
   #seen = 0
+
+  /** The greatest length that a client has seen. */
+  get seen(): number {
+    return this.#seen
+  }
+
+  /** A subscriber has received it. @returns false if it is from an earlier topic */
+  deliver(index: number, mark: string): boolean {
+    if (!this.#operations.some(({ marks }) => marks.includes(mark))) return false
+    this.#delivered.push([index, mark])
+    this.#seen = Math.max(this.#seen, index + 1)
+    return true
+  }
 
   begin(name: string, marks: readonly string[] = []): Operation {
     const operation = { name, marks, seenBefore: this.#seen, orphansBefore: this.#orphans.length }
@@ -62,6 +77,7 @@ export class History {
   /** Stands in for the final list of a deleted shard. */
   get observed(): string[] {
     const final: string[] = []
+    for (const [index, mark] of this.#delivered) final[index] = mark
     for (const { marks, length, list = marks } of this.#operations)
       if (length !== undefined)
         for (const [index, mark] of list.entries()) final[length - list.length + index] = mark
@@ -73,7 +89,8 @@ export class History {
     const allowed = new Set(
       this.#operations.flatMap(({ marks, isRefused }) => (isRefused && !mayLoseReceipts ? [] : marks)),
     )
-    for (const list of [final, ...this.#operations.map((operation) => operation.list ?? [])]) {
+    const delivered = [...new Set(this.#delivered.map(([, mark]) => mark))]
+    for (const list of [final, delivered, ...this.#operations.map((operation) => operation.list ?? [])]) {
       assert(new Set(list).size === list.length, 'a write is applied twice')
       for (const mark of list)
         if (!allowed.has(mark)) assert.fail(`the refused write ${nameOf(mark)} has appeared`)
@@ -81,6 +98,8 @@ export class History {
   }
 
   checkLinearizable(final: readonly string[]): void {
+    for (const [index, mark] of this.#delivered)
+      assert(final[index] === mark, `the event of ${nameOf(mark)} is undone`)
     const places = new Map(final.map((mark, index) => [mark, index]))
     for (const { name, marks, seenBefore, orphansBefore, length, list } of this.#operations) {
       const place = places.get(marks[0]!)

@@ -7,6 +7,8 @@ export interface Profile {
   readonly hasTables: boolean
   /** Of the definition. */
   readonly shards: number
+  /** Of the definition. Without it, that has no events, and the seed no subscribers. */
+  readonly keepEventsMs: number | undefined
   /** All shards of the first topic begin on the same servers, with the same leader. */
   readonly isAligned: boolean
   /** With 2, the faults also change it for a while. */
@@ -27,6 +29,7 @@ export function drawProfile(random: SeededRandom, hasTables: boolean): Profile {
   return {
     hasTables,
     shards: 4,
+    keepEventsMs: hasTables ? random.pick([undefined, 1_500, 6_000, Infinity, Infinity]) : undefined,
     isAligned: hasTables && random.chance(0.5),
     minimum: random.chance(0.1) ? 1 : 2,
     mayLose,

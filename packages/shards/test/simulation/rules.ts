@@ -88,7 +88,10 @@ const peers = source('server/peers')
 const frames = source('leader/peer-frames')
 const batch = source('client/batch')
 
-/** The same for decisions 97 and 107. */
+const eventLog = source('built-in/event-log')
+const checks = source('built-in/event-handlers')
+
+/** The same for decisions 97, 107 and 108. */
 export const tableRules: Readonly<Record<string, readonly Edit[]>> = {
   ...diskRules('tables'),
   'tables, rule 2: a group without effects is confirmed': [
@@ -155,4 +158,19 @@ export const tableRules: Readonly<Record<string, readonly Edit[]>> = {
       'await unanswered?.answered',
     ],
   ],
+  'events, rule 1: each block has a mark': [[executor, 'randomInt(2 ** 32, 2 ** 48)', '2 ** 32']],
+  'events, rule 2: a leader serves only confirmed blocks': [
+    [
+      source('built-in/table-replica'),
+      'if (log.stored(bounds)) this.feed.interrupt()',
+      'log.stored(bounds); this.feed.confirm(bounds)',
+    ],
+  ],
+  'events, rule 3: a check is a confirmed read': [
+    [checks, 'shard.confirmed(read,', ';((run, _, to) => void run().then(to.resolve, to.reject))(read,'],
+  ],
+  'events, rule 5: no wall clock decides the retention': [
+    [eventLog, 'this.#clock.now() + this.#offsetMs', 'this.#clock.wallTime()'],
+  ],
+  "events, rule 5: another leader's block sets the clock": [[eventLog, 'isForeign ? -Infinity', 'false ? 0']],
 }

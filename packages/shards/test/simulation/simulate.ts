@@ -30,9 +30,11 @@ import { type Scenario, write } from './scenarios/scenario.ts'
 import { storages } from './scenarios/storages.ts'
 import { topics } from './scenarios/topics.ts'
 import { Lists } from './system.ts'
+import { eventScenarios } from './tables/events.ts'
 import { tableFaults } from './tables/faults.ts'
 import { tableScenarios } from './tables/scenarios.ts'
 import { sharedRequests } from './tables/shared-requests.ts'
+import { Subscriber } from './tables/subscriber.ts'
 import { configsOf, replaceTopic } from './topics.ts'
 
 const steps = 18
@@ -69,7 +71,9 @@ export async function simulate(
   const random = seededRandom(seed)
   // Consecutive seeds run every scenario in turn. The balancer would move the replicas that a scenario has chosen.
   // The other scenarios need a second topic.
-  const all = Object.entries(hasTables ? { ...replication, ...tableScenarios, ...sharedRequests } : scenarios)
+  const all = Object.entries(
+    hasTables ? { ...replication, ...tableScenarios, ...sharedRequests, ...eventScenarios } : scenarios,
+  )
   const named = all[seed % (all.length + 6)]
   const profile = {
     ...drawProfile(random, hasTables),
@@ -116,8 +120,13 @@ export async function simulate(
   const context: Context = { run, system, random, clients, slow, someServers, profile, counts, ...parts }
   for (const shard of clients.shards) await write(context, 2, shard)
   if (named !== undefined) await runScenario(context, observer, ...named)
+  const subscribers =
+    profile.keepEventsMs === undefined
+      ? []
+      : [ids, ids.toReversed()].map((machines) => new Subscriber(context, machines))
+  for (const subscriber of subscribers) subscriber.start(random.pick([0, 0.03, 0.2]))
   await injectFaults(context, observer)
-  await checkRecovery(context)
+  await checkRecovery(context, subscribers)
   const result = { ...counts, 'early fencings': earlyFencings.get(cluster.image)?.count ?? 0 }
   await clock.settle(clients.close())
   await system.kill(...system.servers.keys())
@@ -187,11 +196,12 @@ async function injectFaults(context: Context, { count, trace }: Observer): Promi
   }
 }
 
-async function checkRecovery(context: Context): Promise<void> {
+async function checkRecovery(context: Context, subscribers: readonly Subscriber[]): Promise<void> {
   const { run, system, clients, profile, someServers } = context
   const { wires, diskFaults, cluster } = system
   // From here on, no request can hide a difference or repair it.
   clients.pause(Infinity)
+  for (const subscriber of subscribers) subscriber.stop()
   Object.assign(wires, { share: 0, duplicates: 0, stragglers: 0 })
   diskFaults.share = context.labels.share = clients.abortShare = 0
   await repair(context)
@@ -217,13 +227,19 @@ async function checkRecovery(context: Context): Promise<void> {
   )
   const machines = ids.map((id) => system.machineOf(id)!)
   const client = clients.connect(machines, { timeoutMs: 30_000 })
+  for (const subscriber of subscribers) subscriber.start()
   for (const shard of system.names.keys()) {
     // The writes of callers that have given up may still wait, and the read follows them.
     const read = await cluster.clock.settle(clients.read(shard, client))
     const final = system.stored(system.partitions[shard]!.leader, shard)!.marks
     assert.deepEqual(read, final, `a read of shard ${shard} does not return what its replicas have`)
+    await run.until('a subscriber stays behind', () =>
+      subscribers.every((one) => one.hasRead(shard, final.length)),
+    )
     const history = clients.historyOf(shard)
     history.checkIntegrity(final, profile.hasTables && profile.mayLose)
     if (!profile.mayLose) history.checkLinearizable(final)
   }
+  for (const subscriber of subscribers) subscriber.stop()
+  await run.pass(0)
 }

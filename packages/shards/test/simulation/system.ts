@@ -14,6 +14,7 @@ import { change, query, type Stored } from '../support/memory-storage.ts'
 import { type Disk, lockDisk } from './disk.ts'
 import type { DiskFaults } from './disturbances.ts'
 import type { Observer } from '../../../broker/test/shards/simulation/observer.ts'
+import { nameOf } from './marks.ts'
 import type { Profile } from './profile.ts'
 import { SimulatedStorage } from './storage.ts'
 import { SimulatedDatabase } from './tables/database.ts'
@@ -33,6 +34,9 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
   readonly hasTables: boolean
   /** Of the first topic, when it is created. */
   readonly shardCount: number
+  readonly keepEventsMs: number | undefined
+  /** When each mark was drawn, which precedes its event. */
+  readonly drawnMs = new Map<string, number>()
   readonly wires: Wires
   readonly clocks = new WallClocks()
   readonly firewall = new Firewall()
@@ -58,6 +62,7 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     this.wires = new Wires(cluster, random, this.isolated, observer)
     this.hasTables = profile.hasTables
     this.shardCount = profile.hasTables ? profile.shards : 2
+    this.keepEventsMs = profile.keepEventsMs
     this.passingTopic = profile.hasTables ? this.topicName : 'others'
     this.#profile = profile
     this.#random = random
@@ -143,6 +148,17 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
     await super.stop(machine)
   }
 
+  /** Whether the event of this mark may have expired. */
+  isOld(mark: string): boolean {
+    return this.cluster.clock.now() - this.drawnMs.get(mark)! >= this.keepEventsMs!
+  }
+
+  #checkExpiry(mark: string): void {
+    this.#observer.count('deleted events')
+    if (!this.isOld(mark))
+      this.#observer.violate(`the event of ${nameOf(mark)} is deleted before keepEventsMs`)
+  }
+
   async #close(machine: number, controlled: boolean): Promise<void> {
     const storage = this.storages.get(machine)!
     this.storages.delete(machine)
@@ -192,8 +208,11 @@ export class Lists extends ShardedSystem<ShardService, Disk> {
       logger: this.#loggerOf(machine, disk),
       publishers: [{ name: 'slow', publish }],
     }
-    const database = this.hasTables ? new SimulatedDatabase(disk) : undefined
-    const defined = database && withDefinition(listsIn(this.shardCount), common, async () => database)
+    const database = this.hasTables
+      ? new SimulatedDatabase(disk, (mark) => this.#checkExpiry(mark))
+      : undefined
+    const defined =
+      database && withDefinition(listsIn(this.shardCount, this.keepEventsMs), common, async () => database)
     if (database !== undefined) this.databases.set(machine, database)
     if (defined !== undefined) storage.inner = defined.options.storage as SimulatedStorage
     const opening = serveOn<unknown, unknown>(

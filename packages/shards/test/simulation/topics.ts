@@ -37,6 +37,7 @@ export async function createTopic(context: Context, brokerIds: number[], count =
     () => system.execute.createTopics({ topics }),
     () => system.partitionOf(firstOf(context)) !== undefined,
   )
+  context.clients.era += context.clients.era % 2
   if (shardsOf(context, context.system.passingTopic).length === 0)
     system.names.push(
       ...assignments.map((_, partitionId) => ({ topicName: context.system.passingTopic, partitionId })),
@@ -61,6 +62,7 @@ export async function addShard(
 export async function deleteTopic(context: Context): Promise<void> {
   const { run, system, clients, profile } = context
   const shards = shardsOf(context, context.system.passingTopic)
+  clients.era += 1
   const topics = [{ topicId: system.partitionOf(firstOf(context))!.topicId }]
   await insist(
     context,

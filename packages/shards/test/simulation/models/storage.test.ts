@@ -33,7 +33,7 @@ function tablesOn(databaseAt: Parameters<typeof withDefinition>[2], path: string
   return {
     async start() {
       const { options, extension } = withDefinition(
-        listsIn(4),
+        listsIn(4, undefined),
         { path, minFreeBytes: 0 } as never,
         databaseAt,
       )

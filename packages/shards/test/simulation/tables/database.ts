@@ -1,7 +1,9 @@
+import { unpackValue } from '@quorate/store/internal'
+import { eventsIn, logRow } from '../../../src/built-in/event-format.ts'
 import { decodeHead, type Effect, headRow, receiptPrefix, type Row } from '../../../src/built-in/format.ts'
 import { MemoryDatabase } from '../../support/memory-database.ts'
 import type { Disk } from '../disk.ts'
-import { marksIn } from './definition.ts'
+import { type Appended, marksIn } from './definition.ts'
 
 const checksumBytes = 4
 
@@ -11,13 +13,16 @@ export class SimulatedDatabase extends MemoryDatabase {
   failing: 'after' | 'before' | undefined
   isLow = false
   readonly #disk: Disk
+  readonly #onExpired: (mark: string) => void
   #hang: (PromiseWithResolvers<void> & { readonly when: 'after' | 'before' }) | undefined
   #isDead = false
 
-  constructor(disk: Disk) {
+  /** @param onExpired - gets each event that a replica deletes */
+  constructor(disk: Disk, onExpired: (mark: string) => void = () => undefined) {
     super((disk.rows ??= new Map()))
     this.maxPageRows = 20
     this.#disk = disk
+    this.#onExpired = onExpired
     // A fault has removed them from the mirror.
     for (const [key, generation] of this.#generations) {
       if (disk.replicas.has(key)) continue
@@ -54,6 +59,7 @@ export class SimulatedDatabase extends MemoryDatabase {
     const { failing } = this
     this.failing = undefined
     if (this.#isDead || failing === 'before') throw new Error('ENOSPC')
+    this.#reportExpired(lists.flat())
     void super.write(lists)
     const generations = this.#generations
     for (const [row] of lists.flat()) {
@@ -72,13 +78,24 @@ export class SimulatedDatabase extends MemoryDatabase {
     return new Map(this.#below('replica/').map(([key, value]) => [key, Buffer.from(value).toString()]))
   }
 
+  #reportExpired(effects: readonly Effect[]): void {
+    for (const [row, value] of effects) {
+      const block = value === undefined && row.includes(`/${logRow}/`) ? this.rows.get(row) : undefined
+      if (!block || !this.#generations.values().some((used) => row.startsWith(`${used}/${logRow}/`))) continue
+      for (const [, data] of eventsIn(block.subarray(checksumBytes))!)
+        this.#onExpired((unpackValue(data) as Appended)[1])
+    }
+  }
+
   #mirror(key: string, generation: string | undefined): void {
     if (generation === undefined) return void this.#disk.replicas.delete(key)
     const rows = this.#below(`${generation}/`).toSorted(([a], [b]) => (a < b ? -1 : 1))
     const head = rows.find(([row]) => row === headRow)
     // Each replica deletes the older receipts in its own time.
     const first = receiptPrefix(head === undefined ? 0 : decodeHead(head[1]).floorMs)
-    const own = rows.filter(([row]) => row === headRow || (row.startsWith('#') && row >= first))
+    const own = rows.filter(
+      ([row]) => row === headRow || row === logRow || (row.startsWith('#') && row >= first),
+    )
     const version = this.rows.get(`version/${key}`)?.slice(checksumBytes)
     this.#disk.replicas.set(key, { marks: marksIn(rows), version, receipts: own })
   }
