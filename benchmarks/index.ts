@@ -84,8 +84,8 @@ if (name === 'distance') {
     fail(`--only takes a part of the benchmark "bursts": ${parts.join(', ')}`)
   if (values.only === 'small' && values.release === undefined) fail('--only small needs --release')
 } else if (name === 'shards') {
-  if (values.only !== undefined && !['failover', 'interface', 'secret'].includes(values.only))
-    fail('--only takes "failover", "interface" or "secret", of the benchmark "shards"')
+  if (values.only !== undefined && !['events', 'failover', 'interface', 'secret'].includes(values.only))
+    fail('--only takes "events", "failover", "interface" or "secret", of the benchmark "shards"')
 } else if (name === 'kafka' && values.only !== undefined) {
   if (values.release === undefined || !['100', '1024'].includes(values.only))
     fail('--only takes a record size of 100 or 1024 bytes, of the benchmark "kafka" with --release')

@@ -8,6 +8,7 @@ import { buildPeer } from './quorum/go-peer.ts'
 import { thisCheckout } from './report/checkout.ts'
 import { besideRepository } from './report/in-directory.ts'
 import { openContest, type Trial, type Venue } from './shards/contest.ts'
+import { eventRows } from './shards/events.ts'
 import { failoverRows } from './shards/failover.ts'
 import { interfaceRows } from './shards/interface.ts'
 import { secretRows } from './shards/secret.ts'
@@ -42,10 +43,11 @@ export const benchmark: Benchmark = async function* ({ runs, seconds, only, rele
   const etcd = findEtcd()
   if (etcd === undefined) throw new Error('this benchmark needs etcd')
   if (only === 'failover') return yield* failoverRows(runs, etcd)
-  using clone = release === undefined ? freshClone(thisCheckout, lastRelease(thisCheckout)) : undefined
   await using directory = await mkdtempDisposable(join(besideRepository, '.quorate-benchmark-'))
   const root = directory.path
   const etcdClient = await buildPeer('etcd', root)
+  if (only === 'events') return yield* eventRows({ root, runs, seconds, etcd, etcdClient })
+  using clone = release === undefined ? freshClone(thisCheckout, lastRelease(thisCheckout)) : undefined
   const venue = { root, runs, seconds, etcd, etcdClient, release: release ?? clone!.root }
   yield* only === 'interface' ? interfaceRows(venue) : callRows(venue)
 }

@@ -10,6 +10,8 @@ import type { ServerTask } from './server.ts'
 export interface Setup {
   /** Of a definition. Without it, the servers have one shard on the example's storage. */
   readonly shards?: number | undefined
+  /** The definition is the one with events. */
+  readonly hasEvents?: boolean | undefined
   /** The installed checkout whose packages the processes use. @default this one */
   readonly checkout?: string | undefined
   /** The site's delay lies before the client, and not between the servers. */
@@ -26,7 +28,7 @@ export interface Cluster {
 /** Starts three servers, and a process with the controller and the clients. */
 export async function startCluster(
   { directory, stack, route }: Site,
-  { shards, checkout, isClientDistant = false }: Setup,
+  { shards, hasEvents, checkout, isClientDistant = false }: Setup,
 ): Promise<Cluster> {
   const peers = { 1: await freeAddress() }
   const execArgv = checkout === undefined ? [] : onCheckout(checkout)
@@ -37,7 +39,7 @@ export async function startCluster(
     const advertised = isClientDistant ? listen : distant
     routes[advertised] = isClientDistant ? distant : listen
     const home = join(directory, `server-${id}`)
-    const task: ServerTask = { id, peers, listen, advertised, shards, path: join(home, 'data') }
+    const task: ServerTask = { id, peers, listen, advertised, shards, hasEvents, path: join(home, 'data') }
     return stack.use(new Process(join(import.meta.dirname, 'server.ts'), home, { task, execArgv }))
   })
   const home = join(directory, 'client')

@@ -15,16 +15,19 @@ export interface ServerTask {
   readonly path: string
   /** Of the definition. Without it, the server has the example's storage. */
   readonly shards?: number | undefined
+  readonly hasEvents?: boolean | undefined
   readonly link?: Link
   readonly peerTimeoutMs?: number | undefined
 }
 
-const { peers, shards, link = 'tcp', ...task } = readTask() as ServerTask
+const { peers, shards, hasEvents, link = 'tcp', ...task } = readTask() as ServerTask
+// The last release runs this file too, and has no events.
+const definitionOf = hasEvents ? (await import('./event-definition.ts')).notesIn : valuesIn
 const store = await openStore(controller, { peers })
 const server = await (shards === undefined
   ? Documents.open(task.path).then((storage) =>
       serveShards({ ...task, store, change, query, storage, failed: storage.failed }),
     )
-  : serveDefinition(valuesIn(shards), { ...task, ...(await serverOptionsOf(link)), store }))
+  : serveDefinition(definitionOf(shards), { ...task, ...(await serverOptionsOf(link)), store }))
 await server.broker.ready()
 serve({})

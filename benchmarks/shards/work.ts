@@ -16,5 +16,15 @@ export interface Work extends Load {
   readonly fillRows?: number
 }
 
+/** What the benchmark of events asks of our client and of etcd's. */
+export interface EventWork extends Load {
+  readonly keys: number
+  readonly eventsInWrite?: number
+  /** Only for etcd's client; see `peers/etcd/watch.go`. */
+  readonly watch?: 'catchUp' | 'delay' | 'fill' | 'subscribe'
+  /** The events of a backlog, or etcd's subscribers. */
+  readonly count?: number
+}
+
 /** A receipt lasts this long, and a minute. */
 export const timeoutMs = 5_000

@@ -40,6 +40,10 @@ type request struct {
 	FillRows      *int `json:"fillRows"`
 	// Instead of a load, it reads one snapshot, whose time is P50Ms.
 	Snapshot bool `json:"snapshot"`
+	// Instead of a load, it does one of the steps in watch.go.
+	Watch         string `json:"watch"`
+	Count         int    `json:"count"`
+	EventsInWrite int    `json:"eventsInWrite"`
 }
 
 type result struct {
@@ -47,6 +51,7 @@ type result struct {
 	CommitsPerSecond float64 `json:"commitsPerSecond"`
 	P50Ms            float64 `json:"p50Ms"`
 	P99Ms            float64 `json:"p99Ms"`
+	MeanMs           float64 `json:"meanMs"`
 }
 
 func main() {
@@ -80,13 +85,13 @@ func run(members []string, asked request) result {
 	}
 	connections := make([]*clientv3.Client, count)
 	for index := range connections {
-		client, err := clientv3.New(clientv3.Config{Endpoints: members, DialTimeout: 5 * time.Second})
-		check(err)
-		defer client.Close()
-		connections[index] = client
+		connections[index] = connect(members)
+		defer connections[index].Close()
 	}
 	value := strings.Repeat("v", asked.ValueBytes)
 	switch {
+	case asked.Watch != "":
+		return watch(members, connections, asked, value)
 	case asked.Snapshot:
 		return snapshot(connections[0])
 	case asked.FillRows != nil:
@@ -94,6 +99,12 @@ func run(members []string, asked request) result {
 		return result{}
 	}
 	return load(connections, asked, value)
+}
+
+func connect(members []string) *clientv3.Client {
+	client, err := clientv3.New(clientv3.Config{Endpoints: members, DialTimeout: 5 * time.Second})
+	check(err)
+	return client
 }
 
 func call(client *clientv3.Client, asked request, caller int, value string) (err error) {
@@ -180,7 +191,7 @@ func load(connections []*clientv3.Client, asked request, value string) result {
 	elapsed := time.Since(begin).Seconds()
 	all := slices.Concat(latencies...)
 	slices.Sort(all)
-	return result{inFlight, float64(len(all)) / elapsed, all[len(all)/2], all[len(all)*99/100]}
+	return result{InFlight: inFlight, CommitsPerSecond: float64(len(all)) / elapsed, P50Ms: all[len(all)/2], P99Ms: all[len(all)*99/100]}
 }
 
 func name(index int) string {
