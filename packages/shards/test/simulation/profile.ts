@@ -26,10 +26,13 @@ export interface Profile {
 
 export function drawProfile(random: SeededRandom, hasTables: boolean): Profile {
   const mayLose = random.chance(0.12)
+  const keepEventsMs = hasTables ? random.pick([undefined, 1_500, 6_000, Infinity, Infinity]) : undefined
+  // Each event repeats its key, so groups and snapshots are larger. A copy could otherwise never keep up with the load.
+  const scale = keepEventsMs === undefined ? 1 : 5
   return {
     hasTables,
     shards: 4,
-    keepEventsMs: hasTables ? random.pick([undefined, 1_500, 6_000, Infinity, Infinity]) : undefined,
+    keepEventsMs,
     isAligned: hasTables && random.chance(0.5),
     minimum: random.chance(0.1) ? 1 : 2,
     mayLose,
@@ -46,8 +49,8 @@ export function drawProfile(random: SeededRandom, hasTables: boolean): Profile {
     // A retained group counts about 500 bytes, or twice that with tables, a mark in a snapshot 12, and a waiting request 2,000.
     limits: {
       ...(random.chance(0.6) && { recentBytes: random.pick([1_500, 4_000]) * (hasTables ? 2 : 1) }),
-      ...(random.chance(0.2) && { pinnedBytes: 6_000 }),
-      ...(random.chance(0.6) && { pieceBytes: random.pick([150, 600]) }),
+      ...(random.chance(0.2) && { pinnedBytes: 6_000 * scale }),
+      ...(random.chance(0.6) && { pieceBytes: random.pick([150, 600]) * scale }),
       ...(random.chance(0.3) && { groupBytes: hasTables ? 200 : 25 }),
       ...(random.chance(0.2) && { waitingBytes: 30_000 }),
       ...(random.chance(0.5) && { backups: random.pick([1, 2]) }),

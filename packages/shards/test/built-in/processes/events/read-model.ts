@@ -33,7 +33,10 @@ export async function keepReadModel(
   const seen = await deployment.underWrites(() => Promise.all([work(), killAll()]), pauseMs)
   const pages = await Promise.all([0, 1, 2].map((shard) => client.read.all({ shard })))
   const tables = pages.flat().toSorted(([a], [b]) => (a < b ? -1 : 1))
-  const isEqual = async () => assert.deepEqual(await subscriber.call('counts'), tables)
+  const isEqual = async () => {
+    assert.deepEqual(await subscriber.call('counts'), tables)
+    return true
+  }
   await eventually('the read model equals the tables', isEqual, { timeoutMs: 60_000 })
   return { ...seen, events: tables.reduce((sum, [, count]) => sum + count, 0) }
 }
