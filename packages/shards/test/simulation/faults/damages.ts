@@ -56,6 +56,10 @@ export const damages: Faults<Context> = {
     if (profile.mayLose) return
     await run.until('the old disk does not register', () => machines.isServing(id))
     const isRepaired = (): boolean => system.isHealed && system.isEqual
+    // Under lost messages, some follower of some shard may always lag.
+    const { share } = system.wires
+    system.wires.share = 0
     await run.until('the old disk is not repaired', isRepaired)
+    system.wires.share = share
   },
 }
