@@ -65,6 +65,8 @@ export class Clients {
   readonly keys: readonly string[]
   /** It is odd from the deletion of a topic until the next has been created. */
   era = 0
+  /** When that has last happened. */
+  createdMs = -Infinity
   readonly #run: Run<Lists>
   readonly #observer: Observer
   readonly #all: Pick<Client, 'close'>[] = []

@@ -38,6 +38,7 @@ export async function createTopic(context: Context, brokerIds: number[], count =
     () => system.partitionOf(firstOf(context)) !== undefined,
   )
   context.clients.era += context.clients.era % 2
+  context.clients.createdMs = system.cluster.clock.now()
   if (shardsOf(context, context.system.passingTopic).length === 0)
     system.names.push(
       ...assignments.map((_, partitionId) => ({ topicName: context.system.passingTopic, partitionId })),

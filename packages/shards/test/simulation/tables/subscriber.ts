@@ -13,6 +13,9 @@ interface Progress {
   readonly previous: string | undefined
 }
 
+/** A search asks up to three servers, for 2 s each. */
+const maxSearchMs = 6_000
+
 /** Keeps cursors as an application does, and checks each event and each error. */
 export class Subscriber {
   readonly errors: string[] = []
@@ -104,13 +107,14 @@ export class Subscriber {
   }
 
   #fail(error: unknown): void {
-    const { system, profile, observer } = this.#context
+    const { system, profile, observer, clients } = this.#context
     const code = errorCode(error) ?? ''
     const mayBeLost = profile.mayLose || this.#isReplaced
     const explained: Record<string, boolean> = {
       SHARD_HISTORY_GONE: system.drawnMs.keys().some((mark) => system.isOld(mark)),
       SHARD_HISTORY_LOST: mayBeLost,
-      SHARD_NOT_FOUND: this.#isReplaced,
+      // A call can share a search for the leader that has begun before the topic was created.
+      SHARD_NOT_FOUND: this.#isReplaced || system.cluster.clock.now() - clients.createdMs <= maxSearchMs,
       // Those of `cursors` and of the queries.
       SHARD_UNAVAILABLE: this.#progress === undefined,
       SHARD_LEADERS_LOST: this.#progress === undefined,
