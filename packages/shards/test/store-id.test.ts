@@ -67,6 +67,25 @@ t.test('a client continues after a move of the metadata, also on a new server', 
   t.strictSame(await client.read(shard, null), ['a'])
 })
 
+t.test('a server refuses controllers that have started empty, and keeps its shards', async (t) => {
+  const cluster = await Cluster.open(t, { ids: [11], minimum: 1 })
+  await cluster.client.write(shard, 'a')
+  await cluster.stop(11)
+  const { clusterId } = cluster.controller.image
+  await cluster.controller.close()
+  await cluster.openController('empty')
+  await cluster.controller.attempt.beginCluster({ clusterId })
+  await t.rejects((await cluster.launch(11)).broker.ready(), {
+    code: 'BROKER_STORAGE_MISMATCH',
+    message: /another store/,
+  })
+  await cluster.stop(11)
+  await cluster.controller.close()
+  await cluster.openController('controller')
+  await cluster.start(11)
+  t.strictSame(await cluster.client.read(shard, null), ['a'])
+})
+
 t.test('a client uses servers of release 0.13 and current ones in turn', async (t) => {
   const cluster = await Cluster.open(t)
   const transport = cluster.network.transport('old')

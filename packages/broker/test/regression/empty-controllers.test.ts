@@ -91,6 +91,24 @@ t.test('a disk follows its store into a quorum and through moves, and stays prot
   t.same([disk.resets, disk.label!.directoryId], [4, directoryId])
 })
 
+for (const how of ['moveStore', 'restoreStore'])
+  t.test(`a disk is refused by another store that ${how} has returned`, async (t) => {
+    const { opened, root, alone, begin } = world(t)
+    const [own, other] = [await begin(alone('own')), await begin(alone('other'))]
+    const disk = newDisk()
+    await disk.serve(own)
+    await backupStore(other, `${root}/backup`)
+    const copy = opened.add(
+      await (how === 'moveStore'
+        ? moveStore(other, alone('copy'))
+        : restoreStore(controller, `${root}/backup`, alone('copy'))),
+    )
+    await t.rejects(disk.serve(copy), how === 'moveStore' ? refused : { message: /set restoredAt/ })
+    const fresh = newDisk(12)
+    await fresh.serve(copy)
+    t.type(fresh.label!.storeId, 'string', "a new disk records that store's id")
+  })
+
 for (const backup of ['before', 'after'])
   t.test(`a backup from ${backup} the first server needs only restoredAt in the label`, async (t) => {
     const { opened, root, alone, begin } = world(t)
