@@ -5,8 +5,11 @@ import { nextOffset } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import { readBatchHeader } from '@quorate/kafka-protocol'
 import { setTimeout } from 'node:timers/promises'
-import { defaultTuning, type Tuning } from '../../packages/broker/src/storage/files/tuning.ts'
-import { salvageDirectory, type SalvagedLog } from '../../packages/broker/src/storage/salvage-storage.ts'
+import { defaultTuning, type Tuning } from '../../packages/broker/src/records/storage/files/tuning.ts'
+import {
+  salvageDirectory,
+  type SalvagedLog,
+} from '../../packages/broker/src/records/storage/salvage-storage.ts'
 import { damage } from '../log/damage.ts'
 import type { Random } from '../random.ts'
 import {

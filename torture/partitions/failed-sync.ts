@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { errorCode } from '@quorate/base'
-import { salvageDirectory } from '../../packages/broker/src/storage/salvage-storage.ts'
+import { salvageDirectory } from '../../packages/broker/src/records/storage/salvage-storage.ts'
 import {
   type Campaign,
   countingCloses,

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import { openLogSet } from '@quorate/log'
 import { until } from '@quorate/testkit'
-import type { PartitionStorage } from '../../packages/broker/src/storage/partition-log.ts'
+import type { PartitionStorage } from '../../packages/broker/src/records/storage/partition-log.ts'
 import { smallDisks } from '../log/small-disk.ts'
 import {
   type Campaign,

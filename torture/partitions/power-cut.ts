@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { writeFile } from '../../packages/broker/src/storage/files/disk.ts'
-import type { FileStorageOptions } from '../../packages/broker/src/storage/files/file-storage.ts'
+import { writeFile } from '../../packages/broker/src/records/storage/files/disk.ts'
+import type { FileStorageOptions } from '../../packages/broker/src/records/storage/files/file-storage.ts'
 import type { Random } from '../random.ts'
 import {
   type Campaign,

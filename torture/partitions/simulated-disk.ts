@@ -1,6 +1,6 @@
 import { basename, dirname, sep } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import type { Disk, DiskFile, OpenMode } from '../../packages/broker/src/storage/files/disk.ts'
+import type { Disk, DiskFile, OpenMode } from '../../packages/broker/src/records/storage/files/disk.ts'
 import type { Random } from '../random.ts'
 
 const sectorBytes = 512

@@ -1,6 +1,9 @@
 import { type Batch, nextOffset, type Offset } from '@quorate/base'
 import { encodeBatch } from '@quorate/kafka-protocol'
-import type { PartitionLog, PartitionStorage } from '../../packages/broker/src/storage/partition-log.ts'
+import type {
+  PartitionLog,
+  PartitionStorage,
+} from '../../packages/broker/src/records/storage/partition-log.ts'
 import { type Random, seededRandom } from '../random.ts'
 
 /** What a log holds. The first batch can begin before the start offset. */

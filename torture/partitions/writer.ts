@@ -1,7 +1,7 @@
 /** Opens a storage and changes it until it is killed. It notes each acknowledgement in a file. */
 import { openSync, writeSync } from 'node:fs'
 import { serve } from '@quorate/testkit'
-import type { Tuning } from '../../packages/broker/src/storage/files/tuning.ts'
+import type { Tuning } from '../../packages/broker/src/records/storage/files/tuning.ts'
 import { openStorage, optionsFor } from './scenario.ts'
 import { Slot } from './workload.ts'
 

@@ -1,6 +1,6 @@
 import type { LocalPartitions, PartitionName } from './delta-applier/local-partitions.ts'
 import type { BrokerStateName } from './lifecycle/lifecycle-state.ts'
-import type { Replicas } from './replicas/replicas.ts'
+import type { Replicas } from './records/replicas/replicas.ts'
 
 /** A broker: it registers with the controllers, follows the metadata and holds the replicas that are assigned to it. */
 export interface Broker extends AsyncDisposable {

@@ -16,11 +16,11 @@ export type {
 } from './delta-applier/publisher.ts'
 export { BrokerError } from './errors.ts'
 export type { BrokerErrorCode } from './errors.ts'
-export { salvagePartitionStorage } from './failures/salvage.ts'
-export type { SalvageOptions } from './failures/salvage.ts'
+export { salvagePartitionStorage } from './records/failures/salvage.ts'
+export type { SalvageOptions } from './records/failures/salvage.ts'
 export type { BrokerStateName } from './lifecycle/lifecycle-state.ts'
-export type { MemoryBudget } from './memory/memory-budget.ts'
-export type { MemoryLease, MemoryPool } from './memory/memory-pool.ts'
+export type { MemoryBudget } from './records/memory/memory-budget.ts'
+export type { MemoryLease, MemoryPool } from './records/memory/memory-pool.ts'
 export { brokerMetrics } from './observing/metrics.ts'
 export type {
   BrokerCounter,
@@ -31,12 +31,12 @@ export type {
 export { metadataFetchIntervalMs } from './options.ts'
 export type { BrokerOptions, EndPoint } from './options.ts'
 export type { LocalPartition, LocalPartitions, Partition } from './delta-applier/local-partitions.ts'
-export type { PartitionFailure, PartitionResult } from './partition/failure.ts'
-export type { ProducerStatus } from './partition/producer-entry.ts'
-export type { TransactionalAppend, Verification } from './partition/producer-states.ts'
-export type { CoordinatorLink } from './replicas/coordinator-link.ts'
-export type { IsrCandidate } from './isr/is-caught-up.ts'
-export type { ReplicationOptions } from './replication/options.ts'
+export type { PartitionFailure, PartitionResult } from './records/partition/failure.ts'
+export type { ProducerStatus } from './records/partition/producer-entry.ts'
+export type { TransactionalAppend, Verification } from './records/partition/producer-states.ts'
+export type { CoordinatorLink } from './records/replicas/coordinator-link.ts'
+export type { IsrCandidate } from './own-data/is-caught-up.ts'
+export type { ReplicationOptions } from './records/replication/options.ts'
 export type {
   AbortedTransaction,
   Appended,
@@ -57,18 +57,23 @@ export type {
   Replicas,
   ReplicasHealth,
   ReplicaStatus,
-} from './replicas/replicas.ts'
-export { replicationHandlers, replicationNeeds } from './replication/handlers.ts'
-export type { PeerAddress, PeerClient } from './replication/peer-clients.ts'
+} from './records/replicas/replicas.ts'
+export { replicationHandlers, replicationNeeds } from './records/replication/handlers.ts'
+export type { PeerAddress, PeerClient } from './records/replication/peer-clients.ts'
 export { openShardServer } from './shard-server.ts'
 export type { ShardServer, ShardServerOptions } from './shard-server.ts'
-export type { DiskLabel } from './shards/disk-label.ts'
-export type { ShardFollower } from './shards/receiver.ts'
-export type { ShardWrite } from './shards/shard-leader.ts'
-export { openPartitionStorage } from './storage/disk-storage.ts'
-export type { PartitionStorageOptions } from './storage/disk-storage.ts'
-export type { OffsetRange } from './storage/gaps.ts'
-export type { SalvagedLog } from './storage/salvage-storage.ts'
-export { memoryPartitionStorage } from './storage/memory-storage.ts'
-export type { MemoryPartitionStorageOptions } from './storage/memory-storage.ts'
-export type { PartitionLog, PartitionStorage, PartitionWrite, StorageSpace } from './storage/partition-log.ts'
+export type { DiskLabel } from './own-data/shards/disk-label.ts'
+export type { ShardFollower } from './own-data/shards/receiver.ts'
+export type { ShardWrite } from './own-data/shards/shard-leader.ts'
+export { openPartitionStorage } from './records/storage/disk-storage.ts'
+export type { PartitionStorageOptions } from './records/storage/disk-storage.ts'
+export type { OffsetRange } from './records/storage/gaps.ts'
+export type { SalvagedLog } from './records/storage/salvage-storage.ts'
+export { memoryPartitionStorage } from './records/storage/memory-storage.ts'
+export type { MemoryPartitionStorageOptions } from './records/storage/memory-storage.ts'
+export type {
+  PartitionLog,
+  PartitionStorage,
+  PartitionWrite,
+  StorageSpace,
+} from './records/storage/partition-log.ts'

@@ -24,12 +24,12 @@ import type { ControllerChannel } from './controller-channel.ts'
 import type { BrokerMetrics } from './observing/metrics.ts'
 import { checkImage } from './delta-applier/check-image.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
-import type { IsrCandidate } from './isr/is-caught-up.ts'
+import type { IsrCandidate } from './own-data/is-caught-up.ts'
 import {
   type ParsedReplicationOptions,
   type ReplicationOptions,
   replicationOptionsCheck,
-} from './replication/options.ts'
+} from './records/replication/options.ts'
 
 /** Where clients and other brokers reach a broker. */
 export interface EndPoint {

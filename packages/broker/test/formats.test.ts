@@ -7,12 +7,12 @@ import {
   decodeCheckpoint,
   encodeAborts,
   encodeCheckpoint,
-} from '../src/partition/checkpoint.ts'
-import { noProducers } from '../src/partition/producer-states.ts'
-import { replicaFetchApi } from '../src/replication/replica-fetch-api.ts'
+} from '../src/records/partition/checkpoint.ts'
+import { noProducers } from '../src/records/partition/producer-states.ts'
+import { replicaFetchApi } from '../src/records/replication/replica-fetch-api.ts'
 import type { DiskHistory } from '../src/stamps/stamps.ts'
-import { decodeOwner } from '../src/storage/owner-record.ts'
-import { claimStorage } from '../src/storage/ownership.ts'
+import { decodeOwner } from '../src/records/storage/owner-record.ts'
+import { claimStorage } from '../src/records/storage/ownership.ts'
 import { emptyVolume } from './support/record-cluster.ts'
 
 /** The bytes of a released format. `REWRITE=1` may create a fixture, but a released one never changes. */

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { none, pushed, SharedLists } from '../src/lists.ts'
+import { none, pushed, SharedLists } from '../src/records/lists.ts'
 
 t.test('equal lists share one frozen copy, and the oldest copies are forgotten', async (t) => {
   const lists = new SharedLists()

@@ -11,12 +11,12 @@ import {
   openBroker,
   openShardServer,
 } from '../src/index.ts'
-import { ConfirmedIsrs } from '../src/isr/confirmed-isrs.ts'
+import { ConfirmedIsrs } from '../src/own-data/confirmed-isrs.ts'
 import { InSyncSets } from '../src/isr/in-sync-sets.ts'
-import { Suspensions } from '../src/isr/suspensions.ts'
+import { Suspensions } from '../src/own-data/suspensions.ts'
 import { Displacement } from '../src/lifecycle/displacement.ts'
-import { ReplicaSet } from '../src/replicas/replica-set.ts'
-import { LocalShards } from '../src/shards/local-shards.ts'
+import { ReplicaSet } from '../src/records/replicas/replica-set.ts'
+import { LocalShards } from '../src/own-data/shards/local-shards.ts'
 import { Stamper } from '../src/stamps/stamper.ts'
 import { LocalCluster } from './support/local-cluster.ts'
 

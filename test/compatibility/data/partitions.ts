@@ -3,8 +3,11 @@ import { join } from 'node:path'
 import { type KafkaCluster, startKafka } from '@quorate/server/kafka'
 import { until } from '@quorate/testkit'
 import kafkajs from 'kafkajs'
-import { type Checkpoint, decodeCheckpoint } from '../../../packages/broker/src/partition/checkpoint.ts'
-import { openPartitionStorage } from '../../../packages/broker/src/storage/disk-storage.ts'
+import {
+  type Checkpoint,
+  decodeCheckpoint,
+} from '../../../packages/broker/src/records/partition/checkpoint.ts'
+import { openPartitionStorage } from '../../../packages/broker/src/records/storage/disk-storage.ts'
 import type { Fixture } from './fixture.ts'
 
 const topics = ['plain', 'compacted', 'trimmed']

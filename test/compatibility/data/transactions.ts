@@ -6,8 +6,8 @@ import { AddPartitionsToTxn, DescribeTransactions, InitProducerId } from '@quora
 import { type KafkaCluster, startKafka } from '@quorate/server/kafka'
 import { until } from '@quorate/testkit'
 import kafkajs from 'kafkajs'
-import { decodeCheckpoint } from '../../../packages/broker/src/partition/checkpoint.ts'
-import { openPartitionStorage } from '../../../packages/broker/src/storage/disk-storage.ts'
+import { decodeCheckpoint } from '../../../packages/broker/src/records/partition/checkpoint.ts'
+import { openPartitionStorage } from '../../../packages/broker/src/records/storage/disk-storage.ts'
 import { wireClient } from '../../../packages/server/test/kafka/support/wire-client.ts'
 import type { Fixture } from './fixture.ts'
 

@@ -4,8 +4,8 @@ import { controller, emptyImage, foldRecords, type Partition, PartitionRecord } 
 import { stateMachineOf } from '@quorate/store'
 import t from 'tap'
 import { createDeltaApplier, type LocalPartition } from '../../src/index.ts'
-import { SharedLists } from '../../src/lists.ts'
-import { keptPartition } from '../../src/replicas/kept-partition.ts'
+import { SharedLists } from '../../src/records/lists.ts'
+import { keptPartition } from '../../src/records/replicas/kept-partition.ts'
 
 const key = { topicId: 'id', partitionId: 0 }
 /** No value is a default or equals another, so that a dropped or swapped field shows. */

@@ -2,7 +2,7 @@ import { controller } from '@quorate/controller'
 import { StoreError } from '@quorate/store'
 import { engineOf } from '@quorate/store/internal'
 import t from 'tap'
-import { doubtReplicas } from '../../src/failures/discarded-write.ts'
+import { doubtReplicas } from '../../src/records/failures/discarded-write.ts'
 
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAw'
 const broker = { brokerEpoch: 7, features: [{ name: 'quorate.log.comparison', maxSupportedVersion: 2 }] }

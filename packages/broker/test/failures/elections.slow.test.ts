@@ -1,6 +1,6 @@
 import t, { type Test } from 'tap'
-import { decodeCheckpoint, encodeCheckpoint } from '../../src/partition/checkpoint.ts'
-import { emptyBatches } from '../../src/storage/gaps.ts'
+import { decodeCheckpoint, encodeCheckpoint } from '../../src/records/partition/checkpoint.ts'
+import { emptyBatches } from '../../src/records/storage/gaps.ts'
 import { ok, RecordCluster, textsOf } from '../support/record-cluster.ts'
 
 const records = ['0:a', '1:b', '2:c']

@@ -1,6 +1,6 @@
 import t, { type Test } from 'tap'
-import { decodeCheckpoint, encodeCheckpoint } from '../../src/partition/checkpoint.ts'
-import { ProducerStates } from '../../src/partition/producer-states.ts'
+import { decodeCheckpoint, encodeCheckpoint } from '../../src/records/partition/checkpoint.ts'
+import { ProducerStates } from '../../src/records/partition/producer-states.ts'
 import { ok, RecordCluster } from '../support/record-cluster.ts'
 
 const records = ['0:a', '1:b']

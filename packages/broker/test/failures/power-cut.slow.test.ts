@@ -1,5 +1,5 @@
 import t, { type Test } from 'tap'
-import { decodeCheckpoint, encodeCheckpoint } from '../../src/partition/checkpoint.ts'
+import { decodeCheckpoint, encodeCheckpoint } from '../../src/records/partition/checkpoint.ts'
 import { batchOf, ok, RecordCluster, textsOf } from '../support/record-cluster.ts'
 
 const sessionMs = 1_500

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
-import { OrderedPool } from '../../src/memory/memory-pool.ts'
+import { OrderedPool } from '../../src/records/memory/memory-pool.ts'
 
 t.test('memory is granted in order, and a cancelled request does not hold up later ones', async (t) => {
   const pool = new OrderedPool(100)

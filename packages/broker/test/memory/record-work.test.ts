@@ -1,8 +1,8 @@
 import { systemClock } from '@quorate/base'
 import { encodeBatch, readRecords } from '@quorate/kafka-protocol'
 import t from 'tap'
-import { OrderedPool } from '../../src/memory/memory-pool.ts'
-import { RecordWork } from '../../src/memory/record-work.ts'
+import { OrderedPool } from '../../src/records/memory/memory-pool.ts'
+import { RecordWork } from '../../src/records/memory/record-work.ts'
 
 /** A clock that advances only by the work that a test reports, and a count of the event loop's iterations. */
 function setUp() {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { type LeaderFacts, LeaderState, type LedPartition } from '../../src/partition/leader-state.ts'
+import { type LeaderFacts, LeaderState, type LedPartition } from '../../src/records/partition/leader-state.ts'
 
 const partition: LedPartition = {
   leader: 1,

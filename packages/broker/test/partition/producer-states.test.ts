@@ -1,6 +1,6 @@
 import { encodeBatch, readBatchHeader } from '@quorate/kafka-protocol'
 import t from 'tap'
-import { ProducerStates } from '../../src/partition/producer-states.ts'
+import { ProducerStates } from '../../src/records/partition/producer-states.ts'
 import { ok } from '../support/record-cluster.ts'
 
 const header = (baseSequence: number, { producerEpoch = 0, producerId = 7, count = 1 } = {}) =>

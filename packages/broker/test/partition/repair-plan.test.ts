@@ -1,6 +1,6 @@
 import { OfflineDirectory } from '@quorate/controller'
 import t from 'tap'
-import { mustReport, nextStep, type Repair } from '../../src/partition/repair-plan.ts'
+import { mustReport, nextStep, type Repair } from '../../src/records/partition/repair-plan.ts'
 import type { Partition } from '../../src/index.ts'
 
 t.test('under a controller that starts no new epoch, a stale ISR entry never ends a repair', async (t) => {

@@ -1,7 +1,7 @@
 // Virtual time.
 // Own process: it counts the uses of a private class.
 import t, { type Test } from 'tap'
-import { Replica } from '../../src/replicas/replica.ts'
+import { Replica } from '../../src/records/replicas/replica.ts'
 import { batchOf, ok, RecordCluster } from '../support/record-cluster.ts'
 
 /** Notes each replica whose log or partition is read. */

@@ -1,6 +1,6 @@
 import { rpcClient } from '@quorate/transport'
 import t from 'tap'
-import { replicaFetchApi, type ReplicaFetchRequest } from '../../src/replication/replica-fetch-api.ts'
+import { replicaFetchApi, type ReplicaFetchRequest } from '../../src/records/replication/replica-fetch-api.ts'
 import { batchOf, ok, RecordCluster } from '../support/record-cluster.ts'
 
 t.test(

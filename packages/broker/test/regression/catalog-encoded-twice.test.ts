@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { Catalog } from '../../src/storage/files/catalog.ts'
-import { byteLengthOf, type Disk, systemDisk } from '../../src/storage/files/disk.ts'
-import { Entry } from '../../src/storage/files/layout.ts'
-import { emptyRecord } from '../../src/storage/files/log-state.ts'
-import { defaultTuning } from '../../src/storage/files/tuning.ts'
+import { Catalog } from '../../src/records/storage/files/catalog.ts'
+import { byteLengthOf, type Disk, systemDisk } from '../../src/records/storage/files/disk.ts'
+import { Entry } from '../../src/records/storage/files/layout.ts'
+import { emptyRecord } from '../../src/records/storage/files/log-state.ts'
+import { defaultTuning } from '../../src/records/storage/files/tuning.ts'
 
 t.test('a rewrite encodes the catalog once for both copies', async (t) => {
   const encoded = new Set<Uint8Array>()

@@ -1,7 +1,7 @@
 // Own process: it counts the uses of a private class.
 import { ConfigOperation, ConfigResource } from '@quorate/controller'
 import t, { type Test } from 'tap'
-import { Replica } from '../../src/replicas/replica.ts'
+import { Replica } from '../../src/records/replicas/replica.ts'
 import { ok, RecordCluster } from '../support/record-cluster.ts'
 
 /** The topics whose replicas were visited, and those whose config was computed. */

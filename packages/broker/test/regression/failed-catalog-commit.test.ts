@@ -1,8 +1,8 @@
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { type Disk, systemDisk } from '../../src/storage/files/disk.ts'
-import { FileStorage } from '../../src/storage/files/file-storage.ts'
+import { type Disk, systemDisk } from '../../src/records/storage/files/disk.ts'
+import { FileStorage } from '../../src/records/storage/files/file-storage.ts'
 import { append, batchAt, readAll, storageOptions } from '../support/file-storage.ts'
 
 t.test('a rewritten segment that outlives a failed commit does not pass for a lost change', async (t) => {

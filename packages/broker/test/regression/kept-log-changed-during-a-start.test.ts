@@ -2,8 +2,8 @@
 import { silentLogger } from '@quorate/base'
 import { afterOthers } from '@quorate/base/internal'
 import t from 'tap'
-import { keptLogs } from '../../src/failures/kept-logs.ts'
-import { SetAsideLogs } from '../../src/failures/set-aside-logs.ts'
+import { keptLogs } from '../../src/records/failures/kept-logs.ts'
+import { SetAsideLogs } from '../../src/records/failures/set-aside-logs.ts'
 import { memoryPartitionStorage } from '../../src/index.ts'
 
 t.test('a kept log can be removed or moved while the names are read', async (t) => {

@@ -1,6 +1,6 @@
 // Every delta waited until the logs of earlier deletions were removed, so new leaders and new topics took no writes meanwhile.
 import t, { type Test } from 'tap'
-import { markSalvaged } from '../../src/storage/gaps.ts'
+import { markSalvaged } from '../../src/records/storage/gaps.ts'
 import { ok, RecordCluster } from '../support/record-cluster.ts'
 
 /** Broker 11 follows `t`, and has ten logs of the topic `old`. Each of its deletions lasts until the test ends it. */

@@ -9,9 +9,9 @@ import {
   type PartitionLog,
   type PartitionStorage,
 } from '../../src/index.ts'
-import { BalancerCopies } from '../../src/replication/balancer-copies.ts'
-import { CopyRoom } from '../../src/failures/copy-room.ts'
-import { AnswerKind } from '../../src/replication/replica-fetch-api.ts'
+import { BalancerCopies } from '../../src/records/replication/balancer-copies.ts'
+import { CopyRoom } from '../../src/records/failures/copy-room.ts'
+import { AnswerKind } from '../../src/records/replication/replica-fetch-api.ts'
 import { StorageFaults } from '../support/faults.ts'
 import { batchOf, ok, RecordCluster } from '../support/record-cluster.ts'
 

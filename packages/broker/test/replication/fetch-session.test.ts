@@ -1,6 +1,6 @@
 import { silentLogger, systemClock } from '@quorate/base'
 import t from 'tap'
-import { FetchSession } from '../../src/replication/fetch-session.ts'
+import { FetchSession } from '../../src/records/replication/fetch-session.ts'
 
 /** The high watermark in the answer to a follower that gets only the first of two committed batches. */
 async function answeredHighWatermark(isAwaited: boolean): Promise<unknown> {

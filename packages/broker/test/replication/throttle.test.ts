@@ -2,8 +2,8 @@ import { silentLogger } from '@quorate/base'
 import { ConfigResource } from '@quorate/controller'
 import { isSecret } from '@quorate/controller/internal'
 import t from 'tap'
-import { warnOfInvalidConfigs } from '../../src/observing/invalid-configs.ts'
-import { throttledRate } from '../../src/replication/throttle.ts'
+import { warnOfInvalidConfigs } from '../../src/records/replicas/invalid-configs.ts'
+import { throttledRate } from '../../src/records/replication/throttle.ts'
 
 t.test('a broker applies every valid rate, and reads no config that is hidden', async (t) => {
   const names = new Set<string>()

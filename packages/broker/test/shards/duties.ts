@@ -5,9 +5,9 @@ export function urlOf(file: string): URL {
   return new URL(`../../${file}`, import.meta.url)
 }
 
-const leader = 'src/shards/shard-leader.ts'
-const follower = 'src/shards/local-shards.ts'
-const label = 'src/shards/labelled-disk.ts'
+const leader = 'src/own-data/shards/shard-leader.ts'
+const follower = 'src/own-data/shards/local-shards.ts'
+const label = 'src/own-data/shards/labelled-disk.ts'
 const application = 'test/shards/counters.ts'
 const stamper = 'src/stamps/stamper.ts'
 

@@ -1,6 +1,6 @@
 import { silentLogger, sleep } from '@quorate/base'
 import t, { type Test } from 'tap'
-import { decodeToken, type Token, tokenPrefix } from '../../src/shards/token.ts'
+import { decodeToken, type Token, tokenPrefix } from '../../src/own-data/shards/token.ts'
 import { Counters } from './counters.ts'
 
 const encodeToken = (token: Token) => tokenPrefix(token) + token.sequence

@@ -1,7 +1,7 @@
 import { silentLogger } from '@quorate/base'
 import { disksOf, shardServing } from '@quorate/controller/internal'
 import t, { type Test } from 'tap'
-import type { DiskLabel, LabelStorage } from '../../src/shards/disk-label.ts'
+import type { DiskLabel, LabelStorage } from '../../src/own-data/shards/disk-label.ts'
 import { Counters } from '../shards/counters.ts'
 import { sessionTimeoutMs } from '../shards/sharded-system.ts'
 

@@ -1,7 +1,7 @@
 import { disksOf, emptyOf, waitingOf } from '@quorate/controller/internal'
 import t, { type Test } from 'tap'
 import { memoryPartitionStorage, type PartitionStorage } from '../../src/index.ts'
-import { decodeOwner, encodeOwner, type Owner } from '../../src/storage/owner-record.ts'
+import { decodeOwner, encodeOwner, type Owner } from '../../src/records/storage/owner-record.ts'
 import { emptyVolume, ok, RecordCluster } from '../support/record-cluster.ts'
 
 const ids = [11, 12, 13]

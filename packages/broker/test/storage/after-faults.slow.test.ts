@@ -4,9 +4,9 @@ import { setTimeout } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { openPartitionStorage, salvagePartitionStorage } from '../../src/index.ts'
-import { decodeCheckpoint, encodeCheckpoint } from '../../src/partition/checkpoint.ts'
-import { type Disk, systemDisk } from '../../src/storage/files/disk.ts'
-import { FileStorage } from '../../src/storage/files/file-storage.ts'
+import { decodeCheckpoint, encodeCheckpoint } from '../../src/records/partition/checkpoint.ts'
+import { type Disk, systemDisk } from '../../src/records/storage/files/disk.ts'
+import { FileStorage } from '../../src/records/storage/files/file-storage.ts'
 import {
   append,
   batchAt,

@@ -1,9 +1,9 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import type { Disk } from '../../src/storage/files/disk.ts'
-import { FileStorage } from '../../src/storage/files/file-storage.ts'
-import type { Tuning } from '../../src/storage/files/tuning.ts'
+import type { Disk } from '../../src/records/storage/files/disk.ts'
+import { FileStorage } from '../../src/records/storage/files/file-storage.ts'
+import type { Tuning } from '../../src/records/storage/files/tuning.ts'
 import { append, batchAt, flipBit, readAll } from '../support/file-storage.ts'
 import { onSlowDisk } from '../support/slow-disk.ts'
 

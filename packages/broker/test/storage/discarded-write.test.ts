@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { manualClock } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
-import { type Disk, systemDisk } from '../../src/storage/files/disk.ts'
-import { FileStorage } from '../../src/storage/files/file-storage.ts'
+import { type Disk, systemDisk } from '../../src/records/storage/files/disk.ts'
+import { FileStorage } from '../../src/records/storage/files/file-storage.ts'
 import { append, storageOptions } from '../support/file-storage.ts'
 
 const soon = { timeoutMs: 10_000 }

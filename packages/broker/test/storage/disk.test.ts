@@ -2,7 +2,7 @@
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { keepingOwner, systemDisk } from '../../src/storage/files/disk.ts'
+import { keepingOwner, systemDisk } from '../../src/records/storage/files/disk.ts'
 
 t.test('root does not write files whose owner it cannot determine', async (t) => {
   t.capture(process as { getuid(): number }, 'getuid', () => 0)

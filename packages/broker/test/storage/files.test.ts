@@ -5,9 +5,9 @@ import { silentLogger } from '@quorate/base'
 import { eventually, until } from '@quorate/testkit'
 import t from 'tap'
 import { memoryPartitionStorage, openPartitionStorage, salvagePartitionStorage } from '../../src/index.ts'
-import { type Disk, systemDisk } from '../../src/storage/files/disk.ts'
-import { FileStorage } from '../../src/storage/files/file-storage.ts'
-import { encodeFrame } from '../../src/storage/files/frames.ts'
+import { type Disk, systemDisk } from '../../src/records/storage/files/disk.ts'
+import { FileStorage } from '../../src/records/storage/files/file-storage.ts'
+import { encodeFrame } from '../../src/records/storage/files/frames.ts'
 import {
   append,
   batchAt,

@@ -1,6 +1,6 @@
 import t, { type Test } from 'tap'
-import { FileStorage } from '../../src/storage/files/file-storage.ts'
-import type { FileLog } from '../../src/storage/files/file-log.ts'
+import { FileStorage } from '../../src/records/storage/files/file-storage.ts'
+import type { FileLog } from '../../src/records/storage/files/file-log.ts'
 import { append, batchAt, readAll, storageOptions } from '../support/file-storage.ts'
 
 /** Runs `mistake` on a log that has a segment, and expects that only this log goes out of service. */

@@ -1,7 +1,7 @@
 import { silentLogger } from '@quorate/base'
 import { createLogSet } from '@quorate/log'
 import t from 'tap'
-import { openLogSetStorage } from '../../src/storage/level/log-set-storage.ts'
+import { openLogSetStorage } from '../../src/records/storage/level/log-set-storage.ts'
 
 t.test(
   'a storage of version 1 takes a write that may use the reserve, which its log does not know',

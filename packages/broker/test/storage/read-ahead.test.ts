@@ -3,8 +3,8 @@ import type { Batch } from '@quorate/base'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { memoryPartitionStorage, openPartitionStorage, type PartitionLog } from '../../src/index.ts'
-import { cachedStorage } from '../../src/storage/cached-storage.ts'
-import { ReadAhead } from '../../src/storage/read-ahead.ts'
+import { cachedStorage } from '../../src/records/storage/cached-storage.ts'
+import { ReadAhead } from '../../src/records/storage/read-ahead.ts'
 import { batchOf, ok, RecordCluster, textsOf } from '../support/record-cluster.ts'
 
 const batchBytes = 64 * 1024

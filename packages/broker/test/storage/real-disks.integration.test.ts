@@ -7,7 +7,7 @@ import { errorCode } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { openPartitionStorage, salvagePartitionStorage } from '../../src/index.ts'
-import { FileStorage } from '../../src/storage/files/file-storage.ts'
+import { FileStorage } from '../../src/records/storage/files/file-storage.ts'
 import { append, batchAt, filesOf, flipBit, readAll, storageOptions } from '../support/file-storage.ts'
 
 const run = (program: string, ...args: string[]) => void execFileSync(program, args, { stdio: 'pipe' })

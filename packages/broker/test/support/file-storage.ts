@@ -5,9 +5,9 @@ import { type Batch, nextOffset, silentLogger } from '@quorate/base'
 import { manualClock, seededRandom } from '@quorate/base/testing'
 import { encodeBatch } from '@quorate/kafka-protocol'
 import type { PartitionLog } from '../../src/index.ts'
-import { systemDisk } from '../../src/storage/files/disk.ts'
-import type { FileStorageOptions } from '../../src/storage/files/file-storage.ts'
-import { defaultTuning, type Tuning } from '../../src/storage/files/tuning.ts'
+import { systemDisk } from '../../src/records/storage/files/disk.ts'
+import type { FileStorageOptions } from '../../src/records/storage/files/file-storage.ts'
+import { defaultTuning, type Tuning } from '../../src/records/storage/files/tuning.ts'
 
 /** Options for the file storage with a clock that the test advances. */
 export function storageOptions(

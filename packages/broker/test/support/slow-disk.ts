@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises'
 import { sleep } from '@quorate/base'
-import { type Disk, type DiskFile, systemDisk } from '../../src/storage/files/disk.ts'
-import { ifMissing } from '../../src/storage/files/disk-errors.ts'
-import type { Tuning } from '../../src/storage/files/tuning.ts'
+import { type Disk, type DiskFile, systemDisk } from '../../src/records/storage/files/disk.ts'
+import { ifMissing } from '../../src/records/storage/files/disk-errors.ts'
+import type { Tuning } from '../../src/records/storage/files/tuning.ts'
 import { storageOptions } from './file-storage.ts'
 
 /** Storage options whose disk takes `syncMs` of the manual clock to sync a segment file, and no time for anything else. */

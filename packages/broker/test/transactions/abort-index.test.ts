@@ -1,9 +1,9 @@
 import { encodeBatch, readBatchHeader } from '@quorate/kafka-protocol'
 import t, { type Test } from 'tap'
 import { openPartitionStorage } from '../../src/index.ts'
-import { noTransactions, Transactions } from '../../src/partition/transactions.ts'
-import { AbortIndex } from '../../src/replicas/abort-index.ts'
-import { withIndexLogs } from '../../src/storage/index-logs.ts'
+import { noTransactions, Transactions } from '../../src/records/partition/transactions.ts'
+import { AbortIndex } from '../../src/records/replicas/abort-index.ts'
+import { withIndexLogs } from '../../src/records/storage/index-logs.ts'
 
 const template = readBatchHeader(encodeBatch([], { producerId: 1, isTransactional: true }))
 

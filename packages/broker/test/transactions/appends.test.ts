@@ -1,6 +1,6 @@
 import { readBatchHeader, readRecords } from '@quorate/kafka-protocol'
 import t, { type Test } from 'tap'
-import { encodeMarker } from '../../src/partition/marker.ts'
+import { encodeMarker } from '../../src/records/partition/marker.ts'
 import { batchOf, ok, RecordCluster } from '../support/record-cluster.ts'
 import { fetchStable, readCommitted, TestProducer } from '../support/transactions.ts'
 

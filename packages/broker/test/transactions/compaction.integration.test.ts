@@ -1,6 +1,6 @@
 import { readBatchHeader, verifyBatch } from '@quorate/kafka-protocol'
 import t from 'tap'
-import { decodeCheckpoint } from '../../src/partition/checkpoint.ts'
+import { decodeCheckpoint } from '../../src/records/partition/checkpoint.ts'
 import { ok, RecordCluster } from '../support/record-cluster.ts'
 import { crash, fetchStable, readCommitted, storedBatches, TestProducer } from '../support/transactions.ts'
 

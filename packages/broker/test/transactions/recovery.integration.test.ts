@@ -1,6 +1,6 @@
 import { encodeBatch } from '@quorate/kafka-protocol'
 import t from 'tap'
-import { decodeCheckpoint } from '../../src/partition/checkpoint.ts'
+import { decodeCheckpoint } from '../../src/records/partition/checkpoint.ts'
 import { ok, RecordCluster } from '../support/record-cluster.ts'
 import { crash, fetchStable, readCommitted, TestProducer } from '../support/transactions.ts'
 

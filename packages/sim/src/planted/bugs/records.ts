@@ -10,25 +10,25 @@ const bug = (name: string, ...edits: readonly Edit[]): PlantedBug => ({
 /** One that only the seeds with swapped disks find. */
 const diskBug = (name: string, edit: Edit): PlantedBug => ({ ...bug(name, edit), application: 'volumes' })
 
-const leaderState = 'partition/leader-state.ts'
-const replicaLog = 'replicas/replica-log.ts'
+const leaderState = 'records/partition/leader-state.ts'
+const replicaLog = 'records/replicas/replica-log.ts'
 
 /** Bugs in the replication of records. */
 export const recordBugs: readonly PlantedBug[] = [
   bug('acknowledges acks=all before the high watermark', {
-    file: 'replicas/append.ts',
+    file: 'records/replicas/append.ts',
     find: 'log.highWatermark >= endOffset',
     replace: 'true',
   }),
   bug(
     'acknowledges an append that a full disk rolled back',
     {
-      file: 'replicas/append.ts',
+      file: 'records/replicas/append.ts',
       find: 'const { baseOffset, rollbacks } = position',
       replace: 'let { baseOffset, rollbacks } = position',
     },
     {
-      file: 'replicas/append.ts',
+      file: 'records/replicas/append.ts',
       find: '    isDurable ||=',
       replace: '    rollbacks = log.rollbacks\n    isDurable ||=',
     },
@@ -39,7 +39,7 @@ export const recordBugs: readonly PlantedBug[] = [
     replace: 'false',
   }),
   bug('serves consumers above the high watermark', {
-    file: 'replicas/reading.ts',
+    file: 'records/replicas/reading.ts',
     find: "upTo === 'log-end'",
     replace: 'true',
   }),
@@ -83,17 +83,17 @@ export const recordBugs: readonly PlantedBug[] = [
     },
   ),
   bug('ignores leader epochs when it compares logs', {
-    file: 'partition/divergence.ts',
+    file: 'records/partition/divergence.ts',
     find: 'if (lastFetchedEpoch < 0)',
     replace: 'if (lastFetchedEpoch < 0 || fetchOffset <= leader.endOffset)',
   }),
   bug('truncates a follower to its high watermark', {
-    file: 'replication/apply-answer.ts',
+    file: 'records/replication/apply-answer.ts',
     find: 'log.truncate(offset)',
     replace: 'log.truncate(Math.min(offset, log.highWatermark))',
   }),
   bug('counts the position of a diverging follower', {
-    file: 'replication/fetch-session.ts',
+    file: 'records/replication/fetch-session.ts',
     find: 'if (diverging === undefined) {',
     replace: '{',
   }),
@@ -103,17 +103,17 @@ export const recordBugs: readonly PlantedBug[] = [
     replace: 'this.producers.before(Infinity)',
   }),
   bug('does not replay producer state at a restart', {
-    file: 'replicas/derived-state.ts',
+    file: 'records/replicas/derived-state.ts',
     find: 'log.scan(from, log.endOffset)',
     replace: '[]',
   }),
   bug('accepts an unknown producer at any sequence', {
-    file: 'partition/producer-states.ts',
+    file: 'records/partition/producer-states.ts',
     find: 'this.#challenge(batch)',
     replace: 'undefined',
   }),
   bug('reports a wiped disk as intact', {
-    file: 'storage/ownership.ts',
+    file: 'records/storage/ownership.ts',
     find: 'return { isIntact: isIntact && isKept, disk, history }',
     replace: 'return { isIntact: true, disk: { ...disk, replaces: undefined }, history }',
   }),
@@ -136,7 +136,7 @@ export const recordBugs: readonly PlantedBug[] = [
     package: 'controller',
   },
   bug('does not report the replicas that a discarded write has touched', {
-    file: 'failures/discarded-write.ts',
+    file: 'records/failures/discarded-write.ts',
     find: 'touched.size === 0',
     replace: 'true',
   }),
@@ -173,7 +173,7 @@ export const recordBugs: readonly PlantedBug[] = [
     package: 'controller',
   },
   bug('compacts away the last record of a key', {
-    file: 'cleanup/compaction.ts',
+    file: 'records/cleanup/compaction.ts',
     find: 'offset < (this.#latest',
     replace: 'offset <= (this.#latest',
   }),

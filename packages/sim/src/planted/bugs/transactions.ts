@@ -13,29 +13,29 @@ const [coordinatorBug, partitionBug] = [bugIn('kafka'), bugIn('broker')]
 /** Bugs in transactions and KIP-848 groups: aborted reads, lost writes, torn transactions, stuck offsets and second owners. */
 export const transactionBugs: readonly PlantedBug[] = [
   partitionBug('the last stable offset ignores open transactions', {
-    file: 'partition/transactions.ts',
+    file: 'records/partition/transactions.ts',
     find: 'this.#unstable.length === 0',
     replace: 'true',
   }),
   partitionBug('a commit is recorded as an abort', {
-    file: 'partition/transactions.ts',
+    file: 'records/partition/transactions.ts',
     find: 'if (isCommit) return',
     replace: '',
   }),
   partitionBug('an abort is not recorded', {
-    file: 'partition/transactions.ts',
+    file: 'records/partition/transactions.ts',
     find: 'if (isCommit) return',
     replace: 'return',
   }),
   partitionBug(
     'a late batch needs no verification',
     {
-      file: 'partition/producer-states.ts',
+      file: 'records/partition/producer-states.ts',
       find: 'if (open !== undefined && producerEpoch === epoch) return { token: undefined, coordinatorEpoch }',
       replace: 'return { token: undefined, coordinatorEpoch }',
     },
     {
-      file: 'partition/producer-states.ts',
+      file: 'records/partition/producer-states.ts',
       find: 'token === undefined || token !== this.#tokens?.get(producerId)',
       replace: 'false',
     },
