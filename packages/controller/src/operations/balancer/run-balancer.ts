@@ -1,8 +1,8 @@
 import { again, command } from '@quorate/store/core'
+import { termOf, withHealth } from '@quorate/store/internal-rows'
 import { cluster } from '../../state/cluster.ts'
 import { heartbeats } from '../../state/heartbeats.ts'
 import { looking } from '../../state/looking.ts'
-import { withHealth } from '../../state/with-health.ts'
 import type { Settings } from '../settings.ts'
 import { Balancer } from './driver/balancer.ts'
 import { balancerOptions } from './driver/options.ts'
@@ -16,8 +16,7 @@ export const runBalancer = (settings: Settings) => {
   const run = command(
     { ...cluster, heartbeats, looking },
     {},
-    // The term is not part of the store's public types.
-    (tx, _, at) => (balancerOf(tx)?.step(tx, at.up, Reflect.get(at, 'term') as number) ? again : undefined),
+    (tx, _, at) => (balancerOf(tx)?.step(tx, at.up, termOf(at)) ? again : undefined),
     options && { every: Math.min(500, options.sessionTimeoutMs / 8) },
   )
   return options === undefined ? run : withHealth(run, balancerHealth)

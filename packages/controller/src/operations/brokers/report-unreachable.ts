@@ -1,4 +1,5 @@
 import { again, command, refuse } from '@quorate/store/core'
+import { termOf } from '@quorate/store/internal-rows'
 import { z } from 'zod'
 import type { Cluster } from '../../state/cluster.ts'
 import { ConfigResource } from '../../state/configs.ts'
@@ -46,8 +47,7 @@ export const reportUnreachable = ({ partitionsInTurn }: Settings) =>
     const heard = tx.heartbeats.get(peerId)!
     const isUnanswered = prompt !== undefined && prompt === heard.prompt
     const topicName = uncleanConfig(tx, isUnanswered)
-    // The term is not part of the store's public types.
-    const term = Reflect.get(at, 'term') as number
+    const term = termOf(at)
     if (topicName !== undefined) {
       earlyFencingOff.set(tx, '', { term, topicName })
       return done

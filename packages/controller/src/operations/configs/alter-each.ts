@@ -1,4 +1,5 @@
 import { Again, again, type CommandAt, refuse } from '@quorate/store/core'
+import { isNested } from '@quorate/store/internal-rows'
 import type { Cluster } from '../../state/cluster.ts'
 import { type Failure, failure, repeated } from '../../failure.ts'
 import type { Settings } from '../settings.ts'
@@ -37,7 +38,7 @@ interface Request<R extends Altered> {
  */
 export function alterEach<R extends Altered>(
   tx: Cluster,
-  at: CommandAt & { readonly isNested?: boolean },
+  at: CommandAt,
   settings: Settings,
   { resources, validateOnly }: Request<R>,
   changesOf: (resource: R) => ConfigChanges | Failure,
@@ -48,7 +49,7 @@ export function alterEach<R extends Altered>(
     })
   const keyOf = ({ resourceType, resourceName }: Resource): string => `${resourceType} ${resourceName}`
   const twice = repeated(resources.map(keyOf))
-  const total = at.isNested ? Infinity : clearedPerChange * settings.partitionsInTurn
+  const total = isNested(at) ? Infinity : clearedPerChange * settings.partitionsInTurn
   const budget = { total, left: total }
   const alter = (resource: R, isResumed: boolean): Again | Failure | undefined => {
     if (!definitionsOf.has(resource.resourceType)) return resourceFault(resource)
@@ -66,7 +67,7 @@ export function alterEach<R extends Altered>(
     return undefined
   }
   const distinct = new Map(resources.map((resource) => [keyOf(resource), resource]))
-  const earlier = (at.isNested ? [] : earlierTurns(tx, at)) as readonly Result[][]
+  const earlier = (isNested(at) ? [] : earlierTurns(tx, at)) as readonly Result[][]
   const done = earlier.flat()
   const results: Result[] = []
   for (const resource of [...distinct.values()].slice(done.length)) {

@@ -9,7 +9,7 @@ export interface HealthView<D extends Definition = Definition> {
   /** On the monotonic clock. */
   readonly nowMs: number
   readonly isLeader: boolean
-  /** The commands of the current leader see it as `at.term`. */
+  /** The commands of the current leader get it from `termOf`. */
   readonly term: number
   /** The node's. A command has none, because its writes may never commit. */
   readonly logger?: Logger
@@ -30,11 +30,19 @@ export interface HealthReport {
 /** A ready node calls it once a second, unless it is an observer. It must be quick, and must not write. One that throws reports nothing. */
 export type HealthCheck<D extends Definition = Definition> = (view: HealthView<D>) => HealthReport
 
-/**
- * A top-level part of a definition may have a function under this key, which creates one node's {@link HealthCheck}. The symbol is
- * registered, so that a package which loads only the store's core can name it.
- */
 const createHealthCheck = Symbol.for('quorate.health')
+
+interface WithHealth {
+  readonly [createHealthCheck]?: () => HealthCheck
+}
+
+/** Lets a top-level part supply gauges and problems to every store that has it. `create` is called once for each node. */
+export function withHealth<Part extends object, D extends Definition>(
+  part: Part,
+  create: () => HealthCheck<D>,
+): Part {
+  return Object.defineProperty(part, createHealthCheck, { value: create })
+}
 
 /** The gauges and troubles of a definition's parts. A status or a scrape only reads the result of the last check. */
 export class PartHealth implements HealthReport {
@@ -51,7 +59,7 @@ export class PartHealth implements HealthReport {
    */
   constructor(definition: Definition | undefined, view: () => HealthView | undefined, logger: Logger) {
     this.#factories = Object.values(definition ?? {}).flatMap(
-      (part) => (Reflect.get(part, createHealthCheck) as (() => HealthCheck) | undefined) ?? [],
+      (part) => (part as WithHealth)[createHealthCheck] ?? [],
     )
     this.#view = view
     this.#logger = logger
