@@ -3,14 +3,15 @@ import { createHash } from 'node:crypto'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { StoreMetrics } from '@quorate/store'
-import type { StoreNode } from '@quorate/store/internal'
+import type * as Internal from '@quorate/store/internal'
 import { readTask, reportFailure, serve } from '@quorate/testkit'
 import type * as Zod from 'zod'
 import { load, type Task } from '../task.ts'
 
 const { root, place, hasNewTag } = readTask() as Task
 const { api, optionsOf } = load(root)
-const { z } = createRequire(join(root, 'torture', 'package.json'))('zod') as typeof Zod
+const require = createRequire(join(root, 'torture', 'package.json'))
+const { z } = require('zod') as typeof Zod
 type Data = { readonly id: number }
 const tags = hasNewTag
   ? ({ id }: Data) => [`account:${id % 10_000}`, `customer:${id % 1_000}`]
@@ -47,7 +48,8 @@ const operations = {
   },
   /** `generation` names the index that serves, once that stores tags and is the newest. Only for this release. */
   async status() {
-    const { indexer } = (store as StoreNode<typeof definition>).eventHistory
+    const { nodeOf } = require('@quorate/store/internal') as typeof Internal
+    const { indexer } = nodeOf(store, 'status').eventHistory
     return {
       generation: indexer?.isNewest && indexer.index?.storesTags ? indexer.index.generation : undefined,
       remaining: gauges.get('store_rewrite_remaining') ?? 0,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Logger, silentLogger } from '@quorate/base'
 import { type Bucket, type Definition, restoreStore, StoreError } from '@quorate/store'
-import { engineOf, type StoreNode } from '@quorate/store/internal'
+import { engineOf, nodeOf } from '@quorate/store/internal'
 import { check, type Rule } from '../checks/violation.ts'
 import type { ReportedPoint, Side } from './side.ts'
 
@@ -45,7 +45,7 @@ export async function restoreOutcome(
     const source = { bucket, lineage, until: offset, erasures: 'undo' } as const
     const { logger, checkNone } = gapWarnings(restoreRule)
     const to = { path, logger }
-    await using restored = (await restoreStore(definition, source, to)) as unknown as StoreNode<Definition>
+    await using restored = nodeOf(await restoreStore(definition, source, to), 'the simulator')
     checkNone()
     const engine = engineOf(definition)
     let model = engine.empty

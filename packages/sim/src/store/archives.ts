@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { zstdCompressSync } from 'node:zlib'
 import { type Clock, type Offset, silentLogger } from '@quorate/base'
 import { type ArchiveSource, describeArchive, restoreStore, StoreError } from '@quorate/store'
-import { Archiver, engineOf, parseBaseName, type StoreNode } from '@quorate/store/internal'
+import { Archiver, engineOf, nodeOf, parseBaseName, type StoreNode } from '@quorate/store/internal'
 import { ByteWriter } from '@quorate/store/internal-testing'
 import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions } from '../cluster/application.ts'
@@ -163,10 +163,10 @@ export class Archives {
     const what = `a restore to offset ${offset}`
     const { logger, checkNone } = gapWarnings(rule)
     try {
-      await using restored = (await restoreStore(everyRecord, source, {
-        path: root,
-        logger,
-      })) as Store
+      await using restored = nodeOf(
+        await restoreStore(everyRecord, source, { path: root, logger }),
+        'the simulator',
+      )
       checkNone()
       const changes = this.#changes.filter((change) => change.offset < offset)
       const folded = changes.reduce((state, { bytes }) => engine.fold(state, bytes, { now: 0 }), engine.empty)

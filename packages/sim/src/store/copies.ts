@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { errorCode, type Offset, silentLogger } from '@quorate/base'
 import { restoreStore, verifyBackup } from '@quorate/store'
-import { backupOf, type StoreNode } from '@quorate/store/internal'
+import { backupOf, nodeOf, type StoreNode } from '@quorate/store/internal'
 import { Violation } from '../checks/violation.ts'
 import type { ApplicationOptions } from '../cluster/application.ts'
 import { type ErasureModel, rowOf } from './erasure-model.ts'
@@ -65,9 +65,14 @@ export class Copies {
         await writeFile(`${root}/backup`, pieces)
         const { offset } = await verifyBackup(`${root}/backup`)
         const to = { path: `${root}/store`, logger: silentLogger }
-        await using restored = (await restoreStore(everyRecord, `${root}/backup`, to)) as unknown as Store
+        await using restored = await restoreStore(everyRecord, `${root}/backup`, to)
         const after = restored.historyStart!
-        this.#model.checkState(what, after, offset, await personalRowsOf(restored, after))
+        this.#model.checkState(
+          what,
+          after,
+          offset,
+          await personalRowsOf(nodeOf(restored, 'the simulator') as never, after),
+        )
         this.#options.monitor.reach.backupsRestored += 1
       } finally {
         await rm(root, { recursive: true })

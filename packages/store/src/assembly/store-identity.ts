@@ -19,6 +19,11 @@ export interface StoreIdentity {
   assign(): Promise<string | undefined>
 }
 
+/** A store, as our other packages see it. */
+export interface Identified {
+  readonly [identityKey]: StoreIdentity
+}
+
 interface IdentifiedNode {
   readonly parts: { readonly engine: Machine; readonly random: Random }
   readonly commands: Pick<Caller, 'call'>

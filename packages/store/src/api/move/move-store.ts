@@ -38,7 +38,7 @@ export async function moveStore<D extends Definition>(from: Store<D>, to: StoreO
     target.types.inherit(source.types)
   })
   handedOver.add(moved)
-  return moved
+  return moved.declared
 }
 
 /** The earlier name of {@link moveStore}. */

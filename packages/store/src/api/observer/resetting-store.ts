@@ -1,7 +1,8 @@
 import type { ConsumerManagement } from '../../features/consumers/client/consumer.ts'
 import type { Commands } from '../../client/calls/commands-of.ts'
 import type { SubscribeOptions } from '../../client/events/event-streams.ts'
-import { identityKey } from '../../assembly/store-identity.ts'
+import { DeclaredStore } from '../../assembly/declared-store.ts'
+import { type Identified, identityKey } from '../../assembly/store-identity.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Store } from '../../assembly/store.ts'
 import type { Members } from '../../protocol/members.ts'
@@ -10,13 +11,6 @@ import type { Any } from '../../schema/definition/any.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { continuedChanges, continuedFollowing } from './continued-readers.ts'
 import type { NodeSuccession } from './node-succession.ts'
-
-const successions = new WeakMap<object, NodeSuccession<Any>>()
-
-/** The node behind a store with `onRestore: 'reset'`; undefined for any other. */
-export function shownNodeOf<D extends Definition>(store: Store<D>): StoreNode<D> | undefined {
-  return successions.get(store)?.shown as StoreNode<D> | undefined
-}
 
 /** One `Store` for all the nodes of an observer. Whatever a caller may keep, such as `execute`, outlasts a reset. */
 export function resettingStore<D extends Definition>(nodes: NodeSuccession<D>): Store<D> {
@@ -43,7 +37,7 @@ export function resettingStore<D extends Definition>(nodes: NodeSuccession<D>): 
     remove: (id, options) => nodes.withOpen((node) => node.members.remove(id, options)),
     transferLeadership: (to) => nodes.withOpen((node) => node.members.transferLeadership(to)),
   }
-  const store: Store<D> & Pick<StoreNode<D>, typeof identityKey> = {
+  const store: Store<D> & Identified = {
     [identityKey]: {
       current: () => nodes.shown[identityKey].current(),
       assign: () => nodes.withOpen((node) => node[identityKey].assign()),
@@ -83,8 +77,7 @@ export function resettingStore<D extends Definition>(nodes: NodeSuccession<D>): 
     close: () => nodes.close(),
     [Symbol.asyncDispose]: () => nodes.close(),
   }
-  successions.set(store, nodes as NodeSuccession<Any>)
-  return store
+  return new DeclaredStore(store, () => nodes.shown)
 }
 
 /** A tree of async functions with the shape of `of(node)`. Each calls its counterpart on the newest node. */

@@ -32,7 +32,7 @@ export async function openGated<D extends Definition>(
     isCopying = false
     copy.finish()
     await node.types.decide(false)
-    recordSecurity(node, options)
+    recordSecurity(node.declared, options)
     return node
   } catch (error) {
     await node.close()

@@ -7,7 +7,7 @@ import type { StoreMeter } from './store-meter.ts'
 
 /** What an observer knows. */
 export interface ObserverOptions {
-  readonly store: Store<Any>
+  readonly store: () => Store<Any>
   readonly nodeId: number
   readonly clock: Clock
   /** Absent: nothing is measured. */
@@ -30,14 +30,16 @@ interface Snapshot {
 export class Observer {
   readonly #clock: Clock
   readonly #meter: StoreMeter | undefined
-  readonly #event: StoreEvent
+  readonly #store: () => Store<Any>
+  readonly #nodeId: number
   #term: number | undefined
   #begun: (Snapshot & { readonly sinceMs: number }) | undefined
 
   constructor({ store, nodeId, clock, meter }: ObserverOptions) {
     this.#clock = clock
     this.#meter = meter
-    this.#event = { store, nodeId }
+    this.#store = store
+    this.#nodeId = nodeId
   }
 
   /** This node leads in `term`; undefined if it does not. */
@@ -81,6 +83,10 @@ export class Observer {
       publish('quorate:store:diverged', () => ({ ...this.#event, offset }))
     }
     publish('quorate:store:stopped', () => ({ ...this.#event, error }))
+  }
+
+  get #event(): StoreEvent {
+    return { store: this.#store(), nodeId: this.#nodeId }
   }
 
   #measure({ offset, timeMs }: Snapshot): void {
