@@ -4,10 +4,9 @@ import t from 'tap'
 
 const heavy =
   /^node:(net|tls|dgram|https?)$|\/(packages\/(log|raft|transport)|(classic-)?level\/|fs-native|@node-rs)/
-const cwd = join(import.meta.dirname, '..', 'packages', 'broker')
 
 /** The modules that an import loads, and the native addons. */
-function loadedBy(specifier: string): { urls: string[]; addons: string[] } {
+function loadedBy(specifier: string, importer = 'broker'): { urls: string[]; addons: string[] } {
   const program = `
     import { registerHooks } from 'node:module'
     const [urls, addons, { dlopen }] = [[], [], process]
@@ -17,7 +16,7 @@ function loadedBy(specifier: string): { urls: string[]; addons: string[] } {
     console.log(JSON.stringify({ urls, addons }))`
   return JSON.parse(
     execFileSync(process.execPath, ['--input-type=module', '-e', program], {
-      cwd,
+      cwd: join(import.meta.dirname, '..', 'packages', importer),
       env: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] },
       encoding: 'utf8',
     }),
@@ -35,3 +34,12 @@ for (const specifier of [
     t.same([...urls.filter((url) => heavy.test(url)), ...addons], [])
   })
 }
+
+t.test("@quorate/shards loads nothing of Kafka's records", async (t) => {
+  const { urls } = loadedBy('@quorate/shards', 'shards')
+  t.ok(urls.some((url) => url.endsWith('/broker/src/broker.ts')))
+  t.same(
+    urls.filter((url) => /\/packages\/(broker\/src\/records|kafka-protocol)\//.test(url)),
+    [],
+  )
+})

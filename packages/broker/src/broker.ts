@@ -5,65 +5,26 @@ import type { Change } from '@quorate/store'
 import type { InternalReader } from '@quorate/store/internal'
 import { RpcError } from '@quorate/transport'
 import type { Broker } from './broker-api.ts'
+import type { BrokerData, DataHost } from './broker-data.ts'
 import type { ControllerChannel } from './controller-channel.ts'
+import type { LocalPartitions, PartitionName } from './delta-applier/local-partitions.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
 import { deltaApplierReader } from './delta-applier/store-reader.ts'
-import { BrokerError, type BrokerErrorCode, metadataRestored } from './errors.ts'
-import { RepeatedRequest } from './repeated-request.ts'
-import { type SuspendOptions, Suspensions } from './own-data/suspensions.ts'
-import { Displacement } from './lifecycle/displacement.ts'
-import { LifecycleDriver, storeFailed } from './lifecycle/lifecycle-driver.ts'
-import type { BrokerStateName } from './lifecycle/lifecycle-state.ts'
-import { isPrompted, isShutdownWaiting } from './lifecycle/heartbeat-wanted.ts'
-import type { Registration } from './lifecycle/registration.ts'
-import { Gauges } from './observing/gauges.ts'
-import { type BrokerOptions, type ParsedBrokerOptions, parseBrokerOptions } from './options.ts'
-import { ReplicaManager } from './records/replica-manager.ts'
-import type { Replicas } from './records/replicas/replicas.ts'
-import { fetchSessions } from './records/replication/handlers.ts'
-import type { FetchSessions } from './records/replication/fetch-sessions.ts'
-import { ConfirmedIsrs } from './own-data/confirmed-isrs.ts'
-import { DirectoryAssignments } from './isr/directory-assignments.ts'
-import { InSyncSets } from './isr/in-sync-sets.ts'
-import {
-  localPartitionIn,
-  type LocalPartitions,
-  type PartitionName,
-} from './delta-applier/local-partitions.ts'
+import { BrokerError, type BrokerErrorCode } from './errors.ts'
 import { CurrentPartitions } from './isr/current-partitions.ts'
+import { InSyncSets } from './isr/in-sync-sets.ts'
 import { hasSuccessor } from './isr/isr-proposal.ts'
 import { PartitionTable } from './isr/partition-table.ts'
-import type { LabelledDisk } from './own-data/shards/labelled-disk.ts'
-import type { LocalShards } from './own-data/shards/local-shards.ts'
+import type { Situation } from './lifecycle/catch-ups.ts'
+import { Displacement } from './lifecycle/displacement.ts'
+import { isPrompted, isShutdownWaiting } from './lifecycle/heartbeat-wanted.ts'
+import { LifecycleDriver, storeFailed } from './lifecycle/lifecycle-driver.ts'
+import type { BrokerStateName } from './lifecycle/lifecycle-state.ts'
+import { Gauges } from './observing/gauges.ts'
+import type { ParsedBrokerOptions } from './options.ts'
 
-/**
- * Starts a broker. It registers and catches up in the background; `ready` waits for both.
- *
- * @throws TypeError for invalid options, or if the store's definition does not have the controller's parts at its top level
- * @example
- * ```ts
- * import { openBroker } from '@quorate/broker'
- * import { controller } from '@quorate/controller'
- * import { openStore } from '@quorate/store'
- *
- * await using store = await openStore(controller, { path: './cluster' })
- * await store.attempt.beginCluster({ clusterId: crypto.randomUUID() }) // refused after the first start
- * const endPoints = [{ name: 'PLAINTEXT', host: 'localhost', port: 9092 }]
- * await using broker = await openBroker({ store, id: 1, endPoints, logDirs: ['directory-1'] })
- * await broker.ready()
- * ```
- */
-export async function openBroker<D extends Controller = Controller>(
-  options: BrokerOptions<ControllerChannel<D>, NoInfer<D>>,
-): Promise<Broker> {
-  return new ClusterBroker(parseBrokerOptions(options))
-}
-
-/** What `openShardServer` adds to a broker. */
-interface ShardParts {
-  readonly shards?: LocalShards
-  readonly disk?: LabelledDisk
-}
+type CommonOptions = Omit<ParsedBrokerOptions, 'isCaughtUp' | 'replication'>
+type AnyData = BrokerData<Broker['replicas']>
 
 /** Connects the life cycle to the readers of the metadata. */
 export class ClusterBroker implements Broker {
@@ -73,15 +34,9 @@ export class ClusterBroker implements Broker {
   readonly #current: LocalPartitions
   /** Undefined without the application's publishers. */
   readonly #ahead: CurrentPartitions | undefined
-  readonly #options: ParsedBrokerOptions
+  readonly #options: CommonOptions
   readonly #displacement: Displacement
-  readonly #suspensions: Suspensions | undefined
-  /** Reports suspensions beside the readers, because a publisher may wait for one. */
-  readonly #reports: RepeatedRequest
-  readonly #shards: LocalShards | undefined
-  readonly #disk: LabelledDisk | undefined
-  readonly #records: ReplicaManager | undefined
-  readonly #confirmed: ConfirmedIsrs | undefined
+  readonly #data: AnyData
   readonly #inSyncSets: InSyncSets
   readonly #driver: LifecycleDriver
   readonly #gauges: Gauges
@@ -95,19 +50,22 @@ export class ClusterBroker implements Broker {
   #error: Error | undefined
   #isOrderly = false
 
-  constructor(options: ParsedBrokerOptions, { shards, disk }: ShardParts = {}) {
-    const { id, store, clock, random } = options
+  constructor(options: CommonOptions, openData: (host: DataHost) => AnyData) {
+    const { id, store, clock, random, logDirs } = options
     const logger = childLogger(options.logger, { broker: id })
     const incarnationId = randomId(random)
     this.id = id
     this.#logger = logger
     this.#gauges = new Gauges(options.metrics, logger)
     this.#options = options
-    this.#shards = shards
-    this.#disk = disk
     this.#displacement = new Displacement(id, incarnationId, clock)
-    this.#driver = this.#lifecycleDriver(this.#registration(incarnationId), () => readers)
-    this.#partitions = this.#partitionTable()
+    this.#partitions = new PartitionTable({
+      brokerId: id,
+      logDirs,
+      clock,
+      onIsrResized: (change) =>
+        this.#gauges.increment(change > 0 ? 'broker_isr_expands' : 'broker_isr_shrinks'),
+    })
     this.#ahead =
       options.publishers.length > 0
         ? new CurrentPartitions(id, this.#partitions, () => this.#newest)
@@ -116,26 +74,34 @@ export class ClusterBroker implements Broker {
       this.#ahead ?? this.#partitions,
       () => this.#newest ?? this.#partitions.image!,
     )
-    this.#records = this.#replicaManager(options, () => directories.send())
-    this.#confirmed = this.#confirmedIsrs()
-    this.#inSyncSets = new InSyncSets({
-      ...this.#isrOptions,
-      proposer: this.#records?.proposer ?? this.#confirmed,
-      brokerEpoch: () => this.#driver.brokerEpoch,
+    const retryBackoff = { minMs: options.minRetryBackoffMs, maxMs: options.maxRetryBackoffMs }
+    const brokerEpoch = (): number | undefined => this.brokerEpoch
+    const ports = { brokerId: id, brokerEpoch, store, clock, random, logger, retryBackoff }
+    this.#inSyncSets = new InSyncSets({ ...ports, proposer: () => this.#data.proposer })
+    this.#data = openData({
+      ...ports,
+      incarnationId,
+      logDirs,
       partitions: this.#partitions,
-      store,
+      inSyncSets: this.#inSyncSets,
+      isServing: () => this.serving,
+      isDisplaced: (image) => this.#displacement.isIn(image),
+      isRestored: () => this.#isRestored,
+      barrier: () => this.#barrier(),
+      readerOf: (publisher) => ({ ...this.#applier([this.#watched(publisher)]), name: publisher.name }),
+      onFailure: (error) => this.#driver.stop(error),
+      sessionTimeoutMs: options.sessionTimeoutMs,
+      gauges: this.#gauges,
     })
-    this.#suspensions = this.#suspensionsOfReplicas()
-    const directories = this.#directoryAssignments(incarnationId)
-    this.#reports = new RepeatedRequest(() => directories.read(store), { clock, logger })
-    const readers = this.#readers(directories)
+    const readers = this.#readers()
+    this.#driver = this.#lifecycleDriver(incarnationId, readers)
     const fail = (cause: unknown): void => this.#driver.stop(storeFailed(cause))
     // Validates the readers now, although they start later.
     Promise.resolve(store.follow(readers, { signal: AbortSignal.abort() }).close()).catch(fail)
     store.failed.then(fail, fail)
     this.#driver.start()
     this.#inSyncSets.start()
-    this.#records?.start()
+    this.#data.start?.()
   }
 
   get state(): BrokerStateName {
@@ -150,12 +116,8 @@ export class ClusterBroker implements Broker {
     return this.#current
   }
 
-  get replicas(): Replicas | undefined {
-    return this.#records?.replicas
-  }
-
-  get [fetchSessions](): FetchSessions | undefined {
-    return this.#records?.sessions
+  get replicas(): Broker['replicas'] {
+    return this.#data.replicas
   }
 
   get failed(): Promise<Error> {
@@ -163,9 +125,8 @@ export class ClusterBroker implements Broker {
   }
 
   get serving(): boolean {
-    return (
-      this.#driver.isServing && !this.#hasLostOrigin && !this.#displacement.isIn(this.#options.store.image)
-    )
+    if (!this.#driver.isServing || this.#data.rules.hasLostOrigin()) return false
+    return !this.#displacement.isIn(this.#options.store.image)
   }
 
   throwIfNotServing(): void {
@@ -176,18 +137,16 @@ export class ClusterBroker implements Broker {
     throw new RpcError(code, message, { brokerId: id, state }, { retriable: true })
   }
 
-  suspend(partition: PartitionName, options: SuspendOptions = {}): Promise<void> {
-    if (this.#suspensions === undefined)
-      throw new TypeError('suspend: the broker needs the option isCaughtUp')
-    return this.#suspensions.suspend(partition, options)
+  suspend(partition: PartitionName, options: object = {}): Promise<void> {
+    return this.#data.suspensions.suspend(partition, options)
   }
 
   resume(partition: PartitionName): void {
-    this.#suspensions?.resume(partition)
+    this.#data.suspensions.resume(partition)
   }
 
   isSuspended(partition: PartitionName): boolean {
-    return this.#suspensions?.has(partition) === true
+    return this.#data.suspensions.has(partition)
   }
 
   states({ signal }: { readonly signal?: AbortSignal } = {}): AsyncIterable<BrokerStateName> {
@@ -222,61 +181,24 @@ export class ClusterBroker implements Broker {
     return this.#restoredAt !== undefined && (this.#options.store.restoredAt ?? 0) !== this.#restoredAt
   }
 
-  /** The difference from the lost metadata would have the publishers delete shards that exist nowhere else. */
-  get #hasLostOrigin(): boolean {
-    return this.#options.isCaughtUp !== undefined && this.#isRestored
-  }
-
   /** The image that may run ahead of the publishers. */
   get #newest(): ControllerImage | undefined {
-    return this.#stopping.signal.aborted || this.#hasLostOrigin ? undefined : this.#options.store.image
+    const hasEnded = this.#stopping.signal.aborted || this.#data.rules.hasLostOrigin()
+    return hasEnded ? undefined : this.#options.store.image
   }
 
-  get #isrOptions() {
-    const { id, clock, random, minRetryBackoffMs: minMs, maxRetryBackoffMs: maxMs } = this.#options
-    return { brokerId: id, clock, random, logger: this.#logger, retryBackoff: { minMs, maxMs } }
-  }
-
-  /** The partitions as suspensions need them: from the newest image, because a publisher may wait for one. */
-  get #reported() {
-    const { id, store } = this.#options
-    const table = this.#partitions
-    return {
-      get: (topicId: string, partitionId: number) => localPartitionIn(store.image, id, topicId, partitionId),
-      misplaced: { [Symbol.iterator]: () => table.misplaced[Symbol.iterator]() },
-    }
-  }
-
-  #registration(incarnationId: string): Registration {
-    const { id, clusterId, endPoints, rack = null, logDirs, isCaughtUp, replication } = this.#options
-    return {
-      brokerId: id,
-      clusterId,
-      incarnationId,
-      listeners: endPoints,
-      rack,
-      logDirs,
-      confirmsIsr: isCaughtUp !== undefined,
-      checkOrigin: (restoredAt) => {
-        if (this.#following === undefined) this.#restoredAt = restoredAt
-        if (this.#hasLostOrigin) throw metadataRestored(restoredAt)
-      },
-      label: this.#disk,
-      stampLater: () => (this.#disk ?? this.#records!).stamper.changed(),
-      storage: replication && {
-        claim: (given) => this.#records!.claimStorage(given),
-        hasKeptLogs: () => this.#records!.replicas.keptLogs.list().length > 0,
-      },
-    }
-  }
-
-  #lifecycleDriver(
-    registration: Registration,
-    allReaders: () => InternalReader<Controller>[],
-  ): LifecycleDriver {
-    const { store, clock, random, replication, readers } = this.#options
+  #lifecycleDriver(incarnationId: string, allReaders: InternalReader<Controller>[]): LifecycleDriver {
+    const { id, clusterId, endPoints, rack = null, logDirs, store, clock, random, readers } = this.#options
+    const { registration, rules } = this.#data
     return new LifecycleDriver({
-      registration,
+      registration: { brokerId: id, clusterId, incarnationId, listeners: endPoints, rack, logDirs },
+      data: {
+        ...registration,
+        claim: (claim) => {
+          if (claim.isOwnCluster && this.#following === undefined) this.#restoredAt = claim.restoredAt
+          return registration.claim(claim)
+        },
+      },
       timing: this.#options,
       store,
       clock,
@@ -284,105 +206,56 @@ export class ClusterBroker implements Broker {
       logger: this.#logger,
       reached: (offset) => this.#following!.reached(offset),
       barrier: () => this.#barrier(),
-      toleratesFailures: () => replication === undefined && readers.length === 0 && !this.#isRestored,
-      blocksPartitions: (isFailing) => this.#blocksPartitions(isFailing),
+      toleratesFailures: () => rules.toleratesFailures && readers.length === 0 && !this.#isRestored,
+      blocksPartitions: () => this.#blocksPartitions(),
       onRegistered: (brokerEpoch) => {
         this.#displacement.firstEpoch = brokerEpoch
-        this.#following = store.follow(allReaders(), { readLog: false })
+        this.#following = store.follow(allReaders, { readLog: false })
       },
-      onChange: () => this.#servingChanged(),
+      onChange: () => {
+        this.#gauges.set('broker_serving', Number(this.serving))
+        this.#data.servingChanged?.()
+      },
       onStop: (error) => void this.#shutDown(error),
     })
   }
 
-  #partitionTable(): PartitionTable {
-    const { id, logDirs, clock } = this.#options
-    return new PartitionTable({
-      brokerId: id,
-      logDirs,
-      clock,
-      onIsrResized: (change) =>
-        this.#gauges.increment(change > 0 ? 'broker_isr_expands' : 'broker_isr_shrinks'),
-    })
-  }
-
-  #confirmedIsrs(): ConfirmedIsrs | undefined {
-    const { isCaughtUp } = this.#options
-    if (isCaughtUp === undefined) return undefined
-    return new ConfirmedIsrs({
-      ...this.#isrOptions,
-      isCaughtUp,
-      isDisplaced: (image) => this.#displacement.isIn(image),
-      onProposal: (name) => this.#inSyncSets.submit(name),
-    })
-  }
-
-  #suspensionsOfReplicas(): Suspensions | undefined {
-    if (this.#options.isCaughtUp === undefined) return undefined
-    return new Suspensions({
-      brokerId: this.id,
-      partitions: this.#reported,
-      onChange: (partition) => this.#suspensionChanged(partition),
-      untilUnused: (partition) => this.#shards?.untilUnused(partition),
-    })
-  }
-
-  #directoryAssignments(incarnationId: string): DirectoryAssignments {
-    const { id, store, logDirs, isCaughtUp } = this.#options
-    return new DirectoryAssignments({
-      offline: this.#records?.failures ?? this.#suspensions,
-      brokerId: id,
-      incarnationId,
-      logDirs,
-      partitions: isCaughtUp ? this.#reported : this.#partitions,
-      // By an earlier image, a replica that has been erased and resumed would still lead, or be in sync.
-      untilInImage: isCaughtUp && (() => this.#barrier()),
-      store,
-    })
-  }
-
   /** A reader that calls the controller comes late, so that the others do not wait for it. */
-  #readers(directories: DirectoryAssignments): InternalReader<Controller>[] {
-    const { id: brokerId, clock, publishers: own, readers, isCaughtUp } = this.#options
-    const watched = (one: DeltaPublisher): DeltaPublisher => this.#ahead?.watch(one) ?? one
-    const publishers = [
-      this.#partitions,
-      this.#records && watched(this.#records.publisher),
-      ...own.map(watched),
-      this.#suspensions,
-      this.#confirmed,
-    ].flatMap((one) => (one === undefined ? [] : this.#displacement.publisher(one)))
-    const applier = deltaApplierReader({ brokerId, clock, publishers })
-    const all: (InternalReader<Controller> | undefined)[] = [
+  #readers(): InternalReader<Controller>[] {
+    const { publishers: own, readers } = this.#options
+    const data = this.#data
+    const { before, after } = data.publishers
+    const mayLag = [...before, ...own].map((one) => this.#watched(one))
+    const applier = this.#applier([this.#partitions, ...mayLag, ...after])
+    return [
       // A slow publisher must not delay the heartbeat.
       { name: 'prompts of the controller', read: ({ image }) => this.#answerPrompt(image) },
-      isCaughtUp && { name: 'origin of the metadata', read: () => this.#beforePublishers() },
-      this.#shards && {
-        ...deltaApplierReader({
-          brokerId,
-          clock,
-          publishers: [this.#displacement.publisher(watched(this.#shards))],
-        }),
-        name: this.#shards.name,
-      },
+      ...data.readers.before,
       // The first image opens every log, and the broker is not ready until then.
       { ...applier, startsSlowly: true },
       // The later readers use the partition table, which must not wait for failing publishers.
-      own.length > 0 ? applier.duringBackoff : undefined,
-      ...(this.#records?.readers ?? [this.#confirmed ?? this.#inSyncSets]),
+      ...(own.length > 0 ? [applier.duringBackoff] : []),
+      ...data.readers.after,
       ...readers,
-      directories,
+      data.directories,
       { name: 'broker life cycle', read: (change) => this.#wasRead(change) },
     ]
-    return all.filter((reader) => reader !== undefined)
   }
 
-  #blocksPartitions(isFailing: boolean): boolean {
-    const { id, store, replication, publishers } = this.#options
-    if (store.image.partitions.rows.leaderships(id) === 0) return false
-    // All brokers of a large cluster are slow to open their logs, and would pass the leaderships around.
-    const mayHang = replication === undefined || publishers.length > 0
-    return isFailing || (mayHang && hasSuccessor(store.image, id))
+  #watched(publisher: DeltaPublisher): DeltaPublisher {
+    return this.#ahead?.watch(publisher) ?? publisher
+  }
+
+  #applier(given: readonly DeltaPublisher[]): ReturnType<typeof deltaApplierReader> {
+    const publishers = given.map((one) => this.#displacement.publisher(one))
+    return deltaApplierReader({ brokerId: this.id, clock: this.#options.clock, publishers })
+  }
+
+  #blocksPartitions(): Situation['blocksPartitions'] {
+    const { id, store, publishers } = this.#options
+    if (store.image.partitions.rows.leaderships(id) === 0) return 'never'
+    const mayHang = !this.#data.rules.isSlowToOpen || publishers.length > 0
+    return mayHang && hasSuccessor(store.image, id) ? 'if-slow' : 'if-failing'
   }
 
   async #barrier(): Promise<number> {
@@ -393,52 +266,6 @@ export class ClusterBroker implements Broker {
 
   #answerPrompt(image: ControllerImage): void {
     if (isPrompted(this.id, image)) this.#driver.sendHeartbeat()
-  }
-
-  #beforePublishers(): void {
-    if (this.#hasLostOrigin) this.#driver.stop(metadataRestored(this.#options.store.restoredAt ?? 0))
-    else if (this.#suspensions!.size > 0) this.#reports.wake()
-  }
-
-  #suspensionChanged(partition: PartitionName): void {
-    this.#shards?.suspensionChanged(partition)
-    this.#reports.wake()
-  }
-
-  #replicaManager(
-    options: ParsedBrokerOptions,
-    sendDirectories: () => Promise<void>,
-  ): ReplicaManager | undefined {
-    const { replication, endPoints, clock, random, minRetryBackoffMs, maxRetryBackoffMs } = options
-    if (replication === undefined) return undefined
-    return new ReplicaManager({
-      onOldestTransaction: (ageMs) => this.#gauges.set('broker_oldest_transaction_ms', ageMs),
-      onStalledReplicas: (count) => this.#gauges.set('broker_stalled_replicas', count),
-      onWriteWait: (ms) => this.#gauges.increment('broker_write_wait_ms', ms),
-      ...replication,
-      maxFrameBytes: replication.maxFrameBytes,
-      listenerName: replication.listenerName ?? endPoints[0]!.name,
-      brokerId: this.id,
-      brokerEpoch: () => this.#driver.brokerEpoch,
-      store: options.store,
-      sendDirectories,
-      sessionTimeoutMs: options.sessionTimeoutMs,
-      isServing: () => this.serving,
-      onProposal: (partition) => this.#inSyncSets.submit(partition),
-      onUrgentProposal: (partition) => this.#inSyncSets.expedite(partition),
-      onFailover: (isRunning) => this.#inSyncSets.pauseOrdinary(isRunning),
-      onFailure: (error) => this.#driver.stop(error),
-      retryBackoff: { minMs: minRetryBackoffMs, maxMs: maxRetryBackoffMs },
-      clock,
-      random,
-      logger: this.#logger,
-    })
-  }
-
-  #servingChanged(): void {
-    this.#gauges.set('broker_serving', Number(this.serving))
-    this.#records?.servingChanged()
-    this.#shards?.servingChanged()
   }
 
   /** Every reader has received `change`. */
@@ -457,11 +284,8 @@ export class ClusterBroker implements Broker {
     const reason = (this.#error ??= given)
     if (reason !== undefined) this.#logger.error({ err: reason }, 'broker stopped after an error')
     this.#stopping.abort()
-    this.#reports.close()
-    this.#suspensions?.close()
-    await Promise.all([this.#closeFollowing(), this.#inSyncSets.close(), this.#shards?.close()])
-    this.#confirmed?.close()
-    await Promise.all([this.#records?.close(this.#isOrderly), this.#disk?.stamper.close(this.#isOrderly)])
+    const stop = (): Promise<unknown> => Promise.all([this.#closeFollowing(), this.#inSyncSets.close()])
+    await this.#data.close(stop, () => this.#isOrderly)
     this.#driver.stopped()
     if (this.#error !== undefined) this.#failed.resolve(this.#error)
     this.#closed.resolve()

@@ -1,8 +1,6 @@
 import { errorCode } from '@quorate/base'
 import { errorMessage, isInstance, propertyOf } from '@quorate/base/internal'
 
-export { errorMessage }
-
 /**
  * The codes of {@link BrokerError}. BROKER_NOT_SERVING and BROKER_FETCH_REJECTED are codes of an `RpcError`.
  * docs/reference/errors/broker.md explains each.
@@ -55,12 +53,6 @@ export function storageFailed(log: string, cause: unknown): BrokerError {
   const reason = errorMessage(cause)
   const message = `partition storage failed for ${log}: ${reason.replace(`; ${remedy}`, '')}; ${remedy}, then restart the broker`
   return new BrokerError('BROKER_STORAGE_FAILED', message, { log }, { cause })
-}
-
-/** The error that stops a broker with `isCaughtUp` after a restore. */
-export function metadataRestored(restoredAt: number): BrokerError {
-  const message = `the metadata was restored at offset ${restoredAt}, and may not know where the shards are; reconcile them, and open the broker again`
-  return new BrokerError('BROKER_METADATA_RESTORED', message, { restoredAt })
 }
 
 const permissions =

@@ -3,7 +3,7 @@
  *
  * @packageDocumentation
  */
-export { openBroker } from './broker.ts'
+export { openBroker } from './open-broker.ts'
 export type { Broker } from './broker-api.ts'
 export type { ControllerChannel } from './controller-channel.ts'
 export { createDeltaApplier } from './delta-applier/delta-applier.ts'
@@ -29,13 +29,12 @@ export type {
   BrokerMetrics,
 } from './observing/metrics.ts'
 export { metadataFetchIntervalMs } from './options.ts'
-export type { BrokerOptions, EndPoint } from './options.ts'
+export type { BrokerOptions, EndPoint, IsrCandidate } from './options.ts'
 export type { LocalPartition, LocalPartitions, Partition } from './delta-applier/local-partitions.ts'
 export type { PartitionFailure, PartitionResult } from './records/partition/failure.ts'
 export type { ProducerStatus } from './records/partition/producer-entry.ts'
 export type { TransactionalAppend, Verification } from './records/partition/producer-states.ts'
 export type { CoordinatorLink } from './records/replicas/coordinator-link.ts'
-export type { IsrCandidate } from './own-data/is-caught-up.ts'
 export type { ReplicationOptions } from './records/replication/options.ts'
 export type {
   AbortedTransaction,
@@ -60,8 +59,8 @@ export type {
 } from './records/replicas/replicas.ts'
 export { replicationHandlers, replicationNeeds } from './records/replication/handlers.ts'
 export type { PeerAddress, PeerClient } from './records/replication/peer-clients.ts'
-export { openShardServer } from './shard-server.ts'
-export type { ShardServer, ShardServerOptions } from './shard-server.ts'
+export { openShardServer } from './own-data/shard-server.ts'
+export type { ShardServer, ShardServerOptions } from './own-data/shard-server.ts'
 export type { DiskLabel } from './own-data/shards/disk-label.ts'
 export type { ShardFollower } from './own-data/shards/receiver.ts'
 export type { ShardWrite } from './own-data/shards/shard-leader.ts'

@@ -1,5 +1,6 @@
 import {
   callable,
+  type Check,
   checkedOptions,
   type Clock,
   integer,
@@ -24,12 +25,20 @@ import type { ControllerChannel } from './controller-channel.ts'
 import type { BrokerMetrics } from './observing/metrics.ts'
 import { checkImage } from './delta-applier/check-image.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
-import type { IsrCandidate } from './own-data/is-caught-up.ts'
-import {
-  type ParsedReplicationOptions,
-  type ReplicationOptions,
-  replicationOptionsCheck,
-} from './records/replication/options.ts'
+import type { ParsedReplicationOptions, ReplicationOptions } from './records/replication/options.ts'
+
+/** A replica outside the ISR of a partition that this broker leads. An answer of `isCaughtUp` holds only for these epochs. */
+export interface IsrCandidate {
+  readonly topicId: string
+  readonly topicName: string
+  readonly partitionId: number
+  readonly leaderEpoch: number
+  readonly partitionEpoch: number
+  /** The follower. */
+  readonly brokerId: number
+  /** The epoch of the follower's registration, which changes with each restart. */
+  readonly brokerEpoch: number
+}
 
 /** Where clients and other brokers reach a broker. */
 export interface EndPoint {
@@ -122,40 +131,41 @@ const endPoint = refined(
   'host must have at most 255 characters',
 )
 
-const optionsCheck = refined(
+const optionsCheck = (replication: Check<ParsedReplicationOptions | undefined>) =>
   refined(
-    onlyFields({
-      store: withMethods<ControllerChannel>('changes', 'follow'),
-      id: integer(0, 0x7f_ff_ff_ff),
-      clusterId: optional(text(100)),
-      endPoints: refined(
-        list(endPoint, { min: 1, max: 32 }),
-        (endPoints) => new Set(endPoints.map(({ name }) => name)).size === endPoints.length,
-        'must not repeat a name',
-      ),
-      rack: optional(text(249)),
-      logDirs: list(text(249), { min: 1, max: 1_000 }),
-      replication: optional(replicationOptionsCheck),
-      isCaughtUp: optional(callable<NonNullable<BrokerOptions['isCaughtUp']>>()),
-      publishers: withDefault(list(withMethods<DeltaPublisher>('publish')), []),
-      readers: withDefault(list(withMethods<ChangeReader<Controller>>('read')), []),
-      heartbeatIntervalMs: optional(milliseconds),
-      sessionTimeoutMs: withDefault(milliseconds, defaultSessionTimeoutMs),
-      minRetryBackoffMs: withDefault(milliseconds, 100),
-      maxRetryBackoffMs: withDefault(milliseconds, 1_000),
-      initialRegistrationTimeoutMs: withDefault(milliseconds, 60_000),
-      controlledShutdownTimeoutMs: withDefault(milliseconds, 20_000),
-      metrics: optional(withMethods<BrokerMetrics>('set')),
-      logger: loggerOption,
-      clock: withDefault(withMethods<Clock>('now', 'setTimer'), systemClock),
-      random: withDefault(callable<Random>(), systemRandom),
-    }),
-    ({ minRetryBackoffMs, maxRetryBackoffMs }) => minRetryBackoffMs <= maxRetryBackoffMs,
-    'maxRetryBackoffMs must be at least minRetryBackoffMs',
-  ),
-  ({ heartbeatIntervalMs = 0, sessionTimeoutMs }) => heartbeatIntervalMs <= sessionTimeoutMs / 2,
-  'heartbeatIntervalMs must be half of sessionTimeoutMs at most',
-)
+    refined(
+      onlyFields({
+        store: withMethods<ControllerChannel>('changes', 'follow'),
+        id: integer(0, 0x7f_ff_ff_ff),
+        clusterId: optional(text(100)),
+        endPoints: refined(
+          list(endPoint, { min: 1, max: 32 }),
+          (endPoints) => new Set(endPoints.map(({ name }) => name)).size === endPoints.length,
+          'must not repeat a name',
+        ),
+        rack: optional(text(249)),
+        logDirs: list(text(249), { min: 1, max: 1_000 }),
+        replication: optional(replication),
+        isCaughtUp: optional(callable<NonNullable<BrokerOptions['isCaughtUp']>>()),
+        publishers: withDefault(list(withMethods<DeltaPublisher>('publish')), []),
+        readers: withDefault(list(withMethods<ChangeReader<Controller>>('read')), []),
+        heartbeatIntervalMs: optional(milliseconds),
+        sessionTimeoutMs: withDefault(milliseconds, defaultSessionTimeoutMs),
+        minRetryBackoffMs: withDefault(milliseconds, 100),
+        maxRetryBackoffMs: withDefault(milliseconds, 1_000),
+        initialRegistrationTimeoutMs: withDefault(milliseconds, 60_000),
+        controlledShutdownTimeoutMs: withDefault(milliseconds, 20_000),
+        metrics: optional(withMethods<BrokerMetrics>('set')),
+        logger: loggerOption,
+        clock: withDefault(withMethods<Clock>('now', 'setTimer'), systemClock),
+        random: withDefault(callable<Random>(), systemRandom),
+      }),
+      ({ minRetryBackoffMs, maxRetryBackoffMs }) => minRetryBackoffMs <= maxRetryBackoffMs,
+      'maxRetryBackoffMs must be at least minRetryBackoffMs',
+    ),
+    ({ heartbeatIntervalMs = 0, sessionTimeoutMs }) => heartbeatIntervalMs <= sessionTimeoutMs / 2,
+    'heartbeatIntervalMs must be half of sessionTimeoutMs at most',
+  )
 
 type Optional = 'clusterId' | 'rack' | 'metrics' | 'isCaughtUp'
 
@@ -178,12 +188,16 @@ const alwaysReported = [
   'BROKER_STORAGE_NEW',
 ]
 
-/** @throws TypeError that names every invalid field */
+/**
+ * @param replication - checks that option, so that a shard server loads nothing of the records
+ * @throws TypeError that names every invalid field
+ */
 export function parseBrokerOptions(
+  call: string,
   options: Pick<BrokerOptions, 'logger'>,
-  call: string = 'openBroker',
+  replication: Check<ParsedReplicationOptions | undefined>,
 ): ParsedBrokerOptions {
-  const parsed = checkedOptions(call, optionsCheck, options)
+  const parsed = checkedOptions(call, optionsCheck(replication), options)
   const heartbeatIntervalMs = parsed.heartbeatIntervalMs ?? Math.min(2_000, parsed.sessionTimeoutMs / 4)
   const listenerName = parsed.replication?.listenerName
   if (listenerName !== undefined && !parsed.endPoints.some(({ name }) => name === listenerName))

@@ -1,6 +1,7 @@
+import { errorMessage } from '@quorate/base/internal'
 import t from 'tap'
 import { unprintable } from '../../base/test/support/unprintable.ts'
-import { errorMessage, storageFailed } from '../src/errors.ts'
+import { storageFailed } from '../src/errors.ts'
 
 for (const [kind, thrown] of Object.entries(unprintable))
   t.test(`there is a message for ${kind}`, async (t) => {

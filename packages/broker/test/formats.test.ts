@@ -10,7 +10,8 @@ import {
 } from '../src/records/partition/checkpoint.ts'
 import { noProducers } from '../src/records/partition/producer-states.ts'
 import { replicaFetchApi } from '../src/records/replication/replica-fetch-api.ts'
-import type { DiskHistory } from '../src/stamps/stamps.ts'
+import type { BeginStamps } from '../src/stamps/stamper.ts'
+import { withProcess } from '../src/stamps/stamps.ts'
 import { decodeOwner } from '../src/records/storage/owner-record.ts'
 import { claimStorage } from '../src/records/storage/ownership.ts'
 import { emptyVolume } from './support/record-cluster.ts'
@@ -76,14 +77,17 @@ t.test(
     const storage = emptyVolume()
     const ports = {
       keep: async () => true,
-      stamper: { checked: (found: DiskHistory) => found },
       random: () => 0.5,
       logger: silentLogger,
     }
     const claim = async (incarnationId: string, registeredIncarnationId?: string): Promise<boolean> => {
       const known = { isFirst: true, isRestored: false, hadStorage: false, recorded: [] }
       const process = { clusterId: 'shop', brokerId: 1, incarnationId, registeredIncarnationId, ...known }
-      return (await claimStorage(storage, process, ports)).isIntact
+      const begin: BeginStamps = (earlier, hasData) => ({
+        earlier,
+        history: withProcess(earlier, process, hasData),
+      })
+      return (await claimStorage(storage, process, { ...ports, begin })).isIntact
     }
     t.same([await claim('a'), await claim('b', 'a')], [false, true])
     const checkpoint = Buffer.from((await storage.open('owner')).checkpoint!)

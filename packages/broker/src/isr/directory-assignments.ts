@@ -8,6 +8,7 @@ import {
   partitionKey,
   type PartitionName,
 } from '../delta-applier/local-partitions.ts'
+import { inRequests } from '../requests.ts'
 import { Serial, visitAll } from '../serial.ts'
 import type { PartitionTable } from './partition-table.ts'
 
@@ -40,9 +41,6 @@ interface Assignment {
   readonly directory: string
   readonly onReported?: (() => void) | undefined
 }
-
-/** The limit for one request. */
-const maxReplicasInRequest = 1_000
 
 /**
  * Reports a log directory for each replica that has none, or the wrong one (Kafka's `AssignmentsManager`). The controller does not
@@ -102,8 +100,7 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
 
   async #assign(brokerEpoch: number, assignments: readonly Assignment[]): Promise<void> {
     const { brokerId, store, untilInImage } = this.#options
-    for (let from = 0; from < assignments.length; from += maxReplicasInRequest) {
-      const some = assignments.slice(from, from + maxReplicasInRequest)
+    for (const some of inRequests(assignments)) {
       if (untilInImage) for (const one of some) this.#willAssign(one)
       await store.execute.assignReplicasToDirectories({
         brokerId,

@@ -1,19 +1,18 @@
 import { backoffMs, errorCode, sleep } from '@quorate/base'
 import { raceSignal } from '@quorate/base/internal'
 import type { BackoffLimits, Clock, Logger, Random } from '@quorate/base'
-import type { Controller } from '@quorate/controller'
-import { type Change, type ChangeReader, type Image, Refusal } from '@quorate/store'
+import { Refusal } from '@quorate/store'
 import type { ControllerChannel } from '../controller-channel.ts'
-import { isActive, type IsrProposal, isrProposal } from './isr-proposal.ts'
+import type { IsrProposal } from './isr-proposal.ts'
 import { partitionKey, type PartitionName } from '../delta-applier/local-partitions.ts'
-import type { PartitionTable } from './partition-table.ts'
+import { maxPartitionsInRequest } from '../requests.ts'
 
-/** Decides the ISR changes of partitions that hold records. */
+/** Decides the ISR changes of a broker's partitions. */
 export interface IsrProposer {
   /** The change that is still to be made, if any. */
   proposal(partition: PartitionName): IsrProposal | undefined
   /** The controller rejected it and changed nothing. */
-  rejected(proposal: IsrProposal): void
+  rejected?(proposal: IsrProposal): void
   /** The controller accepted it, and did not raise the partition epoch. @returns whether to retry */
   ignored?(proposal: IsrProposal): boolean
   /** The controller accepted it, and a producer waits for it. */
@@ -25,19 +24,14 @@ export interface InSyncSetsOptions {
   readonly brokerId: number
   /** The epoch of the registration now; `undefined` while there is none. */
   readonly brokerEpoch: () => number | undefined
-  /** Receives each change first. */
-  readonly partitions: Pick<PartitionTable, 'incomplete' | 'takeChanged'>
-  /** @default every active replica is proposed, which is right only for partitions without records */
-  readonly proposer?: IsrProposer | undefined
+  /** It is first called after a `submit`. */
+  readonly proposer: () => IsrProposer
   readonly store: Pick<ControllerChannel, 'attempt'>
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
   readonly retryBackoff: BackoffLimits
 }
-
-/** The limit for one request. */
-const maxPartitionsInRequest = 1_000
 
 /**
  * Errors after which the leader waits for newer metadata (Kafka's `Partition.handleAlterPartitionError`). INELIGIBLE_REPLICA is
@@ -65,8 +59,7 @@ class Lane {
  * The changes that producers wait for have a lane of their own, so neither they nor the others queue behind each other. Each lane
  * has one batched request in flight. The partition epoch makes the controller reject a change based on old metadata.
  */
-export class InSyncSets implements ChangeReader<Controller> {
-  readonly name = 'in-sync sets of the broker'
+export class InSyncSets {
   readonly #options: InSyncSetsOptions
   readonly #urgent = new Lane()
   readonly #ordinary = new Lane()
@@ -76,7 +69,6 @@ export class InSyncSets implements ChangeReader<Controller> {
    */
   readonly #inFlight = new Map<string, Lane>()
   readonly #closing = new AbortController()
-  #image: Image<Controller> | undefined
   #proposing: Promise<unknown> = Promise.resolve()
   #lastFailure: unknown
 
@@ -87,15 +79,6 @@ export class InSyncSets implements ChangeReader<Controller> {
   /** Starts the sending loops. */
   start(): void {
     this.#proposing = Promise.all([this.#run(this.#urgent), this.#run(this.#ordinary)])
-  }
-
-  read({ image, rows, reset }: Change<Controller>): void {
-    const { partitions } = this.#options
-    this.#image = image
-    const hasReturned = Array.from(rows.brokers).some(({ key }) => isActive(image, key))
-    const changed = partitions.takeChanged()
-    for (const partition of reset || hasReturned ? partitions.incomplete : changed) this.#add(partition)
-    if (this.#ordinary.candidates.size > 0) this.#wake()
   }
 
   /** Sends what the proposer has for a partition. */
@@ -165,19 +148,12 @@ export class InSyncSets implements ChangeReader<Controller> {
       if (proposals.length === maxPartitionsInRequest) break
       if (this.#inFlight.has(key)) continue
       lane.candidates.delete(key)
-      const proposal = this.#proposalFor(name)
+      const proposal = this.#options.proposer().proposal(name)
       if (proposal === undefined) continue
       proposals.push(proposal)
       this.#inFlight.set(key, lane)
     }
     return proposals
-  }
-
-  #proposalFor(name: PartitionName): IsrProposal | undefined {
-    const { brokerId, proposer } = this.#options
-    if (proposer !== undefined) return proposer.proposal(name)
-    const partition = this.#image?.partitions.get([name.topicId, name.partitionId])
-    return this.#image && partition && isrProposal(this.#image, brokerId, partition)
   }
 
   /** Sends one request. @returns the proposals that must be sent again, or `undefined` if the request failed */
@@ -202,13 +178,12 @@ export class InSyncSets implements ChangeReader<Controller> {
     const { topicId, partitionId, newIsr } = proposal
     const key = keyOf(proposal)
     const { error: refusal, partitionEpoch } = results.get(key) ?? {}
+    const proposer = this.#options.proposer()
     const isUrgent = this.#inFlight.get(key) === this.#urgent
-    if (refusal === undefined && isUrgent) this.#options.proposer?.urgentAccepted?.(proposal)
+    if (refusal === undefined && isUrgent) proposer.urgentAccepted?.(proposal)
     if (refusal === undefined)
-      return (
-        partitionEpoch === proposal.partitionEpoch && this.#options.proposer?.ignored?.(proposal) === true
-      )
-    if (refusal === 'INELIGIBLE_REPLICA') this.#options.proposer?.rejected(proposal)
+      return partitionEpoch === proposal.partitionEpoch && proposer.ignored?.(proposal) === true
+    if (refusal === 'INELIGIBLE_REPLICA') proposer.rejected?.(proposal)
     const retry = !settledByMetadata.has(refusal)
     this.#options.logger.debug(
       { topicId, partitionId, newIsr, refusal, retry },

@@ -42,22 +42,16 @@ export interface CatchUps {
   readonly graceMs: number
 }
 
-/** What the life cycle may ask about the broker. No query changes anything. */
-export interface LocalView {
-  /** The lower of its own and the active controller's. */
-  sessionTimeoutMs(): number
-  /** Whether its image has it as fenced. */
-  isFenced(): boolean
-  /** Whether only publishers can be failing, which `broker.partitions` does not depend on. */
-  toleratesFailures(): boolean
-  /** Whether it should give up leaderships that it has, while its readers fail or are only slow. */
-  blocksPartitions(isFailing: boolean): boolean
-}
-
-/** Comes with every event. */
+/** What the broker is like when an event happens. It is plain data, so that the events can be replayed. */
 export interface Situation {
   readonly nowMs: number
-  readonly view: LocalView
+  /** The lower of its own and the active controller's. */
+  readonly sessionTimeoutMs: number
+  readonly isFencedInImage: boolean
+  /** Only publishers can be failing, which `broker.partitions` does not depend on. */
+  readonly toleratesFailures: boolean
+  /** Whether it should give up its leaderships if its readers fail, or already if they are slow. It matters only if {@link isOverdue}. */
+  readonly blocksPartitions: 'never' | 'if-failing' | 'if-slow'
 }
 
 export const noCatchUps: CatchUps = { running: [], lastId: 0, readOffset: 0, graceMs: 0 }
@@ -79,13 +73,13 @@ export function begin(
 }
 
 /** A barrier confirms only the catch-ups that began before it did, which are those up to `lastId`. */
-export function confirm(all: CatchUps, lastId: number, offset: Offset, { nowMs, view }: Situation): CatchUps {
+export function confirm(all: CatchUps, lastId: number, offset: Offset, at: Situation): CatchUps {
   const confirmed = (one: CatchUp): CatchUp => {
     if (one.offset !== undefined || one.id > lastId) return one
     const { id, during, sinceMs, phase } = one
     if (phase === 'given-up') return { ...one, offset }
     // The barrier may have waited through an outage in which no heartbeat failed, so the readers get time to follow it.
-    const excusedMs = Math.max(sinceMs, nowMs - view.sessionTimeoutMs() / 2)
+    const excusedMs = Math.max(sinceMs, at.nowMs - at.sessionTimeoutMs / 2)
     return { id, during, sinceMs: excusedMs, offset, phase: 'reading' }
   }
   return { ...all, running: all.running.map(confirmed) }
@@ -102,9 +96,10 @@ export function end(all: CatchUps, id: number, nowMs: number): CatchUps {
 }
 
 /** Ends those that wait only for failing publishers. A broker that has not served yet may have opened none of its partitions. */
-export function endTolerated(all: CatchUps, { nowMs, view }: Situation): CatchUps {
+export function endTolerated(all: CatchUps, { nowMs, toleratesFailures }: Situation): CatchUps {
+  if (!toleratesFailures) return all
   return all.running
-    .filter((one) => one.during === 'fenced' && isReceived(all, one) && view.toleratesFailures())
+    .filter((one) => one.during === 'fenced' && isReceived(all, one))
     .reduce((rest, { id }) => end(rest, id, nowMs), all)
 }
 
@@ -126,15 +121,21 @@ export function givenUp({ running: [oldest] }: CatchUps): CatchUp | undefined {
   return oldest?.phase === 'given-up' ? oldest : undefined
 }
 
-function reviewed(all: CatchUps, one: CatchUp, { nowMs, view }: Situation): CatchUp {
+/** Whether a catch-up has run for a session. None gives up earlier. */
+export function isOverdue({ running }: CatchUps, nowMs: number, sessionMs: number): boolean {
+  return running.some(({ phase, sinceMs }) => phase !== 'given-up' && nowMs - sinceMs >= sessionMs)
+}
+
+function reviewed(all: CatchUps, one: CatchUp, at: Situation): CatchUp {
   if (one.phase === 'given-up') return one
-  const sessionMs = view.sessionTimeoutMs()
+  const { nowMs, sessionTimeoutMs: sessionMs, blocksPartitions } = at
   const isFailing = isReceived(all, one)
   const sessions = one.during === 'recovery' ? recoverySessions : 1
   if (nowMs - one.sinceMs < (isFailing ? sessionMs : sessions * sessionMs + all.graceMs)) return one
   const { id, during, sinceMs, offset } = one
   const next: CatchUp = { id, during, sinceMs, offset, phase: 'given-up' }
-  if (one.phase === 'reading') return view.blocksPartitions(isFailing) ? next : one
+  const blocks = blocksPartitions === 'if-slow' || (blocksPartitions === 'if-failing' && isFailing)
+  if (one.phase === 'reading') return blocks ? next : one
   // An image that lags does not show what the broker leads. The last heartbeat may have waited through an outage and then succeeded,
   // so the barrier gets time to follow it.
   const { overdueMs = nowMs } = one

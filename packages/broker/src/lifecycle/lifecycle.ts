@@ -250,7 +250,7 @@ function sendHeartbeat(state: LifecycleState, brokerEpoch: number, at: Situation
       catchUps,
       inFlight: request,
       askedEpoch: isStarting ? state.askedEpoch : brokerEpoch,
-      mayUnfenceFirst: state.askedEpoch !== brokerEpoch && at.view.isFenced(),
+      mayUnfenceFirst: state.askedEpoch !== brokerEpoch && at.isFencedInImage,
     },
     effects: [request],
   }

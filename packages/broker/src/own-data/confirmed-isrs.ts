@@ -2,6 +2,7 @@ import type { Logger } from '@quorate/base'
 import { limitRepeats } from '@quorate/base/internal'
 import type { Controller, ControllerImage } from '@quorate/controller'
 import type { Change, ChangeReader } from '@quorate/store'
+import type { DataHost } from '../broker-data.ts'
 import { inTurns } from '../delta-applier/in-turns.ts'
 import {
   directoryOf,
@@ -17,10 +18,7 @@ import { CatchUpCheck, type CatchUpPorts } from './is-caught-up.ts'
 import { isActive, type IsrProposal } from '../isr/isr-proposal.ts'
 
 /** Options of {@link ConfirmedIsrs}. */
-export interface ConfirmedIsrsOptions extends CatchUpPorts {
-  readonly brokerId: number
-  /** Whether the leaderships of that id belong to another process. */
-  readonly isDisplaced: (image: ControllerImage) => boolean
+export interface ConfirmedIsrsOptions extends CatchUpPorts, Pick<DataHost, 'brokerId' | 'isDisplaced'> {
   /** A partition has an ISR change to send. */
   readonly onProposal: (partition: PartitionName) => void
 }
@@ -39,7 +37,7 @@ interface Round {
  *
  * After a "yes", the application waits for the replica until the partition epoch rises. So every "yes" leads to a proposal, and one
  * that no longer holds leads to a proposal of the unchanged ISR, for which the controller raises the epoch. That also fences an
- * earlier proposal whose outcome is unknown.
+ * earlier proposal whose outcome is unknown. After a rejection, the image that explains it cancels the follower's check.
  */
 export class ConfirmedIsrs implements ChangeReader<Controller>, DeltaPublisher, IsrProposer {
   readonly name = 'ISR candidates of the broker'
@@ -94,9 +92,6 @@ export class ConfirmedIsrs implements ChangeReader<Controller>, DeltaPublisher, 
     })
     return { topicId, partitionId, leaderEpoch, partitionEpoch, newIsr }
   }
-
-  /** The image that explains the rejection cancels the follower's check, and the retry then leaves the follower out. */
-  rejected(): void {}
 
   ignored({ topicId, partitionId }: IsrProposal): boolean {
     const code: BrokerErrorCode = 'BROKER_CATCH_UP_FAILED'

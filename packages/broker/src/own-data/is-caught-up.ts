@@ -1,33 +1,12 @@
-import {
-  type BackoffLimits,
-  backoffMs,
-  type Cancel,
-  type Clock,
-  type Logger,
-  type Random,
-} from '@quorate/base'
-import { type BrokerErrorCode, errorMessage } from '../errors.ts'
-
-/** A replica outside the ISR of a partition that this broker leads. An answer of `isCaughtUp` holds only for these epochs. */
-export interface IsrCandidate {
-  readonly topicId: string
-  readonly topicName: string
-  readonly partitionId: number
-  readonly leaderEpoch: number
-  readonly partitionEpoch: number
-  /** The follower. */
-  readonly brokerId: number
-  /** The epoch of the follower's registration, which changes with each restart. */
-  readonly brokerEpoch: number
-}
+import { backoffMs, type Cancel } from '@quorate/base'
+import { errorMessage } from '@quorate/base/internal'
+import type { DataHost } from '../broker-data.ts'
+import type { BrokerErrorCode } from '../errors.ts'
+import type { IsrCandidate } from '../options.ts'
 
 /** The option `isCaughtUp`, and what calling it needs. */
-export interface CatchUpPorts {
+export interface CatchUpPorts extends Pick<DataHost, 'clock' | 'logger' | 'random' | 'retryBackoff'> {
   readonly isCaughtUp: (candidate: IsrCandidate, options: { readonly signal: AbortSignal }) => unknown
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
-  readonly retryBackoff: BackoffLimits
 }
 
 const callTimeoutMs = 10_000

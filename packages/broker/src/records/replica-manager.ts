@@ -1,17 +1,16 @@
-import { type BackoffLimits, type Clock, type Logger, type Random, sleep } from '@quorate/base'
-import { limitRepeats, maxPayloadBytes, raceSignal } from '@quorate/base/internal'
-import type { Controller } from '@quorate/controller'
+import { type Clock, type Logger, sleep } from '@quorate/base'
+import { limitRepeats, maxPayloadBytes } from '@quorate/base/internal'
 import { clusterConfig } from '@quorate/controller/internal'
-import type { ChangeReader } from '@quorate/store'
+import { type BrokerData, type DataHost, noSuspensions } from '../broker-data.ts'
 import { Maintenance } from './cleanup/maintenance.ts'
 import { partitionKey, type PartitionName } from '../delta-applier/local-partitions.ts'
-import type { DeltaPublisher } from '../delta-applier/publisher.ts'
 import { storageFailed } from '../errors.ts'
-import { doubtReplicas } from './failures/discarded-write.ts'
-import { keepUnknownLogs, keptLogs } from './failures/kept-logs.ts'
+import { keptLogs } from './failures/kept-logs.ts'
 import { LocalFailures } from './failures/local-failures.ts'
 import { reportWaitingPartitions } from './failures/waiting-partitions.ts'
-import type { ControllerChannel } from '../controller-channel.ts'
+import { DirectoryAssignments } from '../isr/directory-assignments.ts'
+import { storageRegistration } from './registration.ts'
+import { fetchSessions } from './replication/handlers.ts'
 import { effectiveRate, Throttle, throttledRate } from './replication/throttle.ts'
 import { memoryBudget } from './memory/memory-budget.ts'
 import { OrderedPool } from './memory/memory-pool.ts'
@@ -38,36 +37,9 @@ import type { PeerAddress } from './replication/peer-clients.ts'
 import { ReplicaFetchers } from './replication/replica-fetchers.ts'
 import { withIndexLogs } from './storage/index-logs.ts'
 import { Stamper } from '../stamps/stamper.ts'
-import { type Claim, type ClaimResult, claimStorage, stampStorage, wasUsedBy } from './storage/ownership.ts'
+import { stampStorage } from './storage/ownership.ts'
 
-/** What the replicas of a broker need from it. */
-export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions> {
-  readonly brokerId: number
-  readonly brokerEpoch: () => number | undefined
-  readonly store: Pick<ControllerChannel, 'execute' | 'image' | 'restoredAt'>
-  readonly isServing: () => boolean
-  /** Tells the controller which replicas are out of service. */
-  readonly sendDirectories: () => Promise<void>
-  /** A partition has an ISR change to send. */
-  readonly onProposal: (partition: PartitionName) => void
-  /** A producer waits for that change. */
-  readonly onUrgentProposal: (partition: PartitionName) => void
-  /** Receives whether the leaderships of a fenced broker are still moving. */
-  readonly onFailover: (isRunning: boolean) => void
-  /** Receives `oldestTransactionMs` once in each checkpoint interval. */
-  readonly onOldestTransaction: (ageMs: number) => void
-  /** Receives `stalledReplicas` every second. */
-  readonly onStalledReplicas: (count: number) => void
-  /** Receives each increase of the storage's `writeWaitMs`, within a second. */
-  readonly onWriteWait: (ms: number) => void
-  /** The broker must stop. */
-  readonly onFailure: (error: Error) => void
-  readonly sessionTimeoutMs: number
-  readonly retryBackoff: BackoffLimits
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
-}
+type ReplicaManagerOptions = DataHost & Required<ParsedReplicationOptions>
 
 /** The longest time by which a leader's review follows its deadline. */
 const reviewIntervalMs = 250
@@ -76,11 +48,22 @@ const concurrentReads = 4
 const stallCheckIntervalMs = 1_000
 
 /** Connects the parts that hold a broker's records: replicas, client requests, both sides of replication, and cleanup. */
-export class ReplicaManager {
-  readonly replicas: Replicas
-  readonly sessions: FetchSessions
-  readonly stamper: Stamper
-  readonly failures: LocalFailures
+export class ReplicaManager implements BrokerData<Replicas> {
+  readonly proposer: IsrProposer = this.#proposer()
+  readonly directories: DirectoryAssignments
+  readonly registration: BrokerData['registration']
+  readonly publishers: BrokerData['publishers']
+  readonly readers: BrokerData['readers']
+  readonly rules: BrokerData['rules'] = {
+    toleratesFailures: false,
+    isSlowToOpen: true,
+    hasLostOrigin: () => false,
+  }
+  readonly replicas: Replicas & { readonly [fetchSessions]: FetchSessions }
+  readonly suspensions: BrokerData['suspensions'] = noSuspensions
+  readonly #sessions: FetchSessions
+  readonly #stamper: Stamper
+  readonly #failures: LocalFailures
   readonly #options: ReplicaManagerOptions
   readonly #closing = new AbortController()
   readonly #set: ReplicaSet
@@ -95,11 +78,11 @@ export class ReplicaManager {
 
   constructor(options: ReplicaManagerOptions) {
     const { brokerId, clock, isServing, replicaFetchWaitMs, replicaLagTimeMaxMs: maxLagMs } = options
-    const { maxFrameBytes } = options
+    const { maxFrameBytes, inSyncSets } = options
     const maxBatchBytes = Math.min(largestBatchBytes, maxPayloadBytes(maxFrameBytes))
     const logger = limitProblems(options.logger, clock)
     const storage = withIndexLogs(options.storage)
-    this.stamper = new Stamper({ ...options, logger }, (history) => stampStorage(options.storage, history))
+    this.#stamper = new Stamper({ ...options, logger }, (history) => stampStorage(options.storage, history))
     const buffer = new WriteBuffer(options.maxBufferedBytes)
     const memory = memoryBudget(options.memoryBudgetBytes)
     const work = new RecordWork(clock, memory.decompressed, options.maxDecompressedBytes)
@@ -118,6 +101,7 @@ export class ReplicaManager {
       logger,
       onFailure,
       replicas: () => set,
+      sendDirectories: () => this.directories.send(),
     })
     const throttle = (side: 'leader' | 'follower'): Throttle =>
       new Throttle(clock, () => effectiveRate(set.image, brokerId, side))
@@ -143,28 +127,28 @@ export class ReplicaManager {
       isAway: (id) => isAway(set.image, id),
       onWritten: (usesReserve) => {
         if (!usesReserve) failures.disk.written()
-        this.stamper.changed()
+        this.#stamper.changed()
       },
       onDiskFull: (error) => failures.disk.refused(error),
       onDamage: (replica, error) => failures.repairs.begin(replica, error),
       onFailure,
       onRoleChange: (replica) => this.#roleChanged(replica),
-      onProposal: ({ partition }) => options.onProposal(partition),
+      onProposal: ({ partition }) => inSyncSets.submit(partition),
       onUrgentProposal: ({ partition }) => {
-        options.onUrgentProposal(partition)
+        inSyncSets.expedite(partition)
         // The controller may have accepted it before the producer arrived.
         this.#anticipateIsr(partition)
       },
       onDeadline: (replica, deadlineMs) => reviews.add(replica, deadlineMs),
     })
     this.#options = options
-    this.failures = failures
+    this.#failures = failures
     this.#set = set
     this.#copies = copies
     this.#reviews = reviews
     this.#waits = new Waits(clock, options.maxWaitingRequests)
     this.#watches = new LeadershipWatches(isServing, fail)
-    this.sessions = new FetchSessions(
+    this.#sessions = new FetchSessions(
       { clock, logger, maxFrameBytes, throttle: throttle('leader'), find: (key) => set.get(key) },
       (id) => set.image.brokers.get(id)?.brokerEpoch,
     )
@@ -212,7 +196,12 @@ export class ReplicaManager {
       find: (partition) => this.#find(partition),
       exists: ({ topicId, partitionId }) => set.image.partitions.get([topicId, partitionId]) !== undefined,
     }
+    this.directories = new DirectoryAssignments({ ...options, offline: failures })
+    this.registration = storageRegistration(options, this.#stamper, failures, this.#closing.signal)
+    this.publishers = { before: [set], after: [] }
+    this.readers = { before: [], after: reviewReaders(set, options) }
     this.replicas = {
+      [fetchSessions]: this.#sessions,
       ...clientRequests(requests),
       compact: async (partition) => {
         const replica = this.#find(partition)
@@ -229,17 +218,41 @@ export class ReplicaManager {
     }
   }
 
-  get publisher(): DeltaPublisher {
-    return this.#set
+  start(): void {
+    const { signal } = this.#closing
+    const loops = [
+      ...this.#maintenance.run(),
+      this.#failures.disk.run(signal),
+      this.#copies.keepCounting(signal),
+      this.#copies.keepReporting(signal),
+      this.#measureTransactions(),
+      this.#measureStalls(),
+      reportWaitingPartitions(this.#options, signal),
+    ]
+    const report = (error: unknown): void => {
+      if (error !== signal.reason) this.#options.onFailure(error as Error)
+    }
+    this.#maintaining = Promise.all(loops.map((loop) => loop.catch(report)))
   }
 
-  /** They follow the publisher. */
-  get readers(): ChangeReader<Controller>[] {
-    return reviewReaders(this.#set, this.#options)
+  servingChanged(): void {
+    this.#waits.recheck()
+    this.#watches.refreshTopics((name) => this.#set.ofTopic(name))
+  }
+
+  async close(stopReaders: () => Promise<unknown>, isOrderly: () => boolean): Promise<void> {
+    await stopReaders()
+    this.#closing.abort(new Error('the broker is stopping'))
+    this.#sessions.close()
+    this.#failures.close()
+    await Promise.allSettled([this.#stamper.idle(), this.#maintaining])
+    await this.#maintenance.idle()
+    await this.#set.close()
+    await Promise.all([this.#fetchers.close(), this.#coordinators.close(), this.#stamper.close(isOrderly())])
   }
 
   /** The ISR changes that the leaders have decided on. */
-  get proposer(): IsrProposer {
+  #proposer(): IsrProposer {
     return {
       proposal: ({ topicId, partitionId }) => {
         const change = this.#find({ topicId, partitionId })?.leader?.proposal
@@ -253,63 +266,6 @@ export class ReplicaManager {
         this.#reviews.add(replica, -Infinity)
       },
     }
-  }
-
-  start(): void {
-    const { signal } = this.#closing
-    const loops = [
-      ...this.#maintenance.run(),
-      this.failures.disk.run(signal),
-      this.#copies.keepCounting(signal),
-      this.#copies.keepReporting(signal),
-      this.#measureTransactions(),
-      this.#measureStalls(),
-      reportWaitingPartitions(this.#options, signal),
-    ]
-    const report = (error: unknown): void => {
-      if (error !== signal.reason) this.#options.onFailure(error as Error)
-    }
-    this.#maintaining = Promise.all(loops.map((loop) => loop.catch(report)))
-  }
-
-  /** See {@link claimStorage}. */
-  claimStorage(claim: Claim): Promise<ClaimResult> {
-    const { brokerId, storage, store, random, logger } = this.#options
-    const { aside } = this.failures
-    // After the first registration the logs are in use, and the replicas see what the metadata does to them.
-    const keep = async (): Promise<boolean> => !claim.isFirst || keepUnknownLogs(aside, store.image, brokerId)
-    return this.stamper.claim(async () => {
-      await this.#confineDoubt(claim)
-      return claimStorage(storage, claim, { keep, stamper: this.stamper, random, logger })
-    })
-  }
-
-  /** The broker began or ceased to serve clients. */
-  servingChanged(): void {
-    this.#waits.recheck()
-    this.#watches.refreshTopics((name) => this.#set.ofTopic(name))
-  }
-
-  /** Call it after the last publication. */
-  async close(isOrderly: boolean): Promise<void> {
-    this.#closing.abort(new Error('the broker is stopping'))
-    this.sessions.close()
-    this.failures.close()
-    await Promise.allSettled([this.stamper.idle(), this.#maintaining])
-    await this.#maintenance.idle()
-    await this.#set.close()
-    await Promise.all([this.#fetchers.close(), this.#coordinators.close(), this.stamper.close(isOrderly)])
-  }
-
-  /** Limits the storage's doubt to the replicas concerned, if it can. It precedes the claim, because a write would widen the doubt. */
-  async #confineDoubt(claim: Claim): Promise<void> {
-    const { brokerId, storage, store } = this.#options
-    const { doubt } = storage
-    if (doubt?.logs === undefined || !claim.isFirst || claim.isRestored) return
-    if (!(await wasUsedBy(storage, claim))) return
-    if (!(await raceSignal(doubtReplicas(store, brokerId, doubt.logs), this.#closing.signal))) return
-    this.failures.held.discardedEnds = doubt.logs
-    await doubt.clear().catch((error: unknown) => Promise.reject(storageFailed('*', error)))
   }
 
   #find({ topicId, partitionId }: PartitionName): Replica | undefined {
@@ -327,7 +283,7 @@ export class ReplicaManager {
   }
 
   #health(): ReplicasHealth {
-    const { aside, disk, held, repairs } = this.failures
+    const { aside, disk, held, repairs } = this.#failures
     const { count: stalledReplicas, reason: stallReason } = this.#fetchers.stalls
     return {
       underMinIsrPartitions: this.#set.index.underMinIsr.size,
@@ -349,21 +305,21 @@ export class ReplicaManager {
   }
 
   async #measureTransactions(): Promise<never> {
-    const { clock, checkpointIntervalMs, onOldestTransaction } = this.#options
+    const { clock, checkpointIntervalMs, gauges } = this.#options
     for (;;) {
-      onOldestTransaction(this.#oldestTransactionMs())
+      gauges.set('broker_oldest_transaction_ms', this.#oldestTransactionMs())
       await sleep(clock, checkpointIntervalMs, this.#closing.signal)
     }
   }
 
   async #measureStalls(): Promise<never> {
-    const { clock, logger, storage, onStalledReplicas, onWriteWait } = this.#options
+    const { clock, logger, storage, gauges } = this.#options
     for (let wasStalled = false, reportedMs = 0; ;) {
       const waitMs = Math.floor(storage.writeWaitMs ?? 0)
-      if (waitMs > reportedMs) onWriteWait(waitMs - reportedMs)
+      if (waitMs > reportedMs) gauges.increment('broker_write_wait_ms', waitMs - reportedMs)
       reportedMs = waitMs
       const { count, reason } = this.#fetchers.stalls
-      onStalledReplicas(count)
+      gauges.set('broker_stalled_replicas', count)
       if (count > 0 && !wasStalled) logger.warn({ count, reason }, 'followed replicas are stalled')
       if (count === 0 && wasStalled) logger.info({}, 'no followed replica is stalled any more')
       wasStalled = count > 0
@@ -374,9 +330,9 @@ export class ReplicaManager {
   #roleChanged(replica: Replica): void {
     if (replica.leader === undefined) this.#reviews.remove(replica)
     this.#fetchers.replicaChanged(replica)
-    this.sessions.replicaChanged(replica)
+    this.#sessions.replicaChanged(replica)
     this.#watches.refresh([replica])
-    this.failures.replicaChanged(replica)
+    this.#failures.replicaChanged(replica)
   }
 
   #addressOf(brokerId: number): PeerAddress {

@@ -4,7 +4,14 @@ import type { ControllerChannel } from '../controller-channel.ts'
 import type { BrokerErrorCode } from '../errors.ts'
 import { isUnknownCommand } from '../older-controller.ts'
 import { Serial } from '../serial.ts'
-import { type DiskHistory, isOutdated, type StampingProcess, stampOf, withChange } from './stamps.ts'
+import {
+  type DiskHistory,
+  isOutdated,
+  type StampingProcess,
+  stampOf,
+  withChange,
+  withProcess,
+} from './stamps.ts'
 
 /** What a {@link Stamper} needs from its broker. */
 export interface StamperOptions {
@@ -17,6 +24,12 @@ export interface StamperOptions {
   readonly random: Random
   readonly logger: Logger
 }
+
+/**
+ * Gives a disk the first stamp of the claiming process. The caller stores `history`. It follows `earlier`, which is `found`, unless that
+ * is an older copy and so starts as another disk.
+ */
+export type BeginStamps = (found: DiskHistory, hasData: boolean) => Record<'earlier' | 'history', DiskHistory>
 
 /** A closing broker waits this long for the controller to record its last stamp. */
 const lastStampMs = 500
@@ -40,26 +53,18 @@ export class Stamper {
     this.#write = write
   }
 
-  /** Runs a claim of the disk, while no stamp is written. Later stamps continue the history that it returns. */
-  claim<Result extends { readonly history: DiskHistory | undefined }>(
-    run: () => Promise<Result>,
-  ): Promise<Result> {
+  /** Runs a claim of the disk, while no stamp is written. If it succeeds, later stamps continue the history that it has begun. */
+  claim<Result>(process: StampingProcess, run: (begin: BeginStamps) => Promise<Result>): Promise<Result> {
     return this.#writes.run(async () => {
-      const result = await run()
-      this.#history = result.history ?? this.#history
+      let history = this.#history
+      const result = await run((found, hasData) => {
+        const earlier = isOutdated(found, process) ? this.#asCopy(found) : found
+        history = withProcess(earlier, process, hasData)
+        return { earlier, history }
+      })
+      this.#history = history
       return result
     })
-  }
-
-  /** Returns `found`, or, if that is an older copy, the history with which it starts as another disk. */
-  checked(found: DiskHistory, process: StampingProcess): DiskHistory {
-    if (!isOutdated(found, process)) return found
-    const code: BrokerErrorCode = 'BROKER_DISK_OUTDATED'
-    this.#options.logger.warn(
-      { code, diskId: found.id },
-      'this disk is an older copy, so its replicas lead only after they have caught up, or by an unclean election; if the current disk exists, start the broker on that one',
-    )
-    return { id: randomId(this.#options.random), isCopy: true, stamps: [] }
   }
 
   /** Call it after each change that may be durable. */
@@ -80,6 +85,15 @@ export class Stamper {
     this.#cancel?.()
     await this.#writes.idle()
     if (last !== undefined) await within(this.#options.clock, lastStampMs, last)
+  }
+
+  #asCopy({ id }: DiskHistory): DiskHistory {
+    const code: BrokerErrorCode = 'BROKER_DISK_OUTDATED'
+    this.#options.logger.warn(
+      { code, diskId: id },
+      'this disk is an older copy, so its replicas lead only after they have caught up, or by an unclean election; if the current disk exists, start the broker on that one',
+    )
+    return { id: randomId(this.#options.random), isCopy: true, stamps: [] }
   }
 
   #schedule(): void {

@@ -8,15 +8,11 @@ import {
   noCatchUps,
   review,
 } from '../../src/lifecycle/catch-ups.ts'
-import { sessionMs, viewOf } from './view.ts'
+import { sessionMs, situationOf } from './situation.ts'
 
 function readers({ isTolerant = false, leads = true, hasSuccessor = true } = {}) {
-  const broker = { leads }
-  const view = viewOf({
-    toleratesFailures: () => isTolerant,
-    blocksPartitions: (isFailing) => broker.leads && (isFailing || hasSuccessor),
-  })
-  const at = { nowMs: 0, view }
+  const blocksPartitions = leads ? (hasSuccessor ? 'if-slow' : 'if-failing') : 'never'
+  const at = { ...situationOf({ toleratesFailures: isTolerant, blocksPartitions }) }
   let all = noCatchUps
   /** Waits for ten records. Readers that fail have received them, and those that hang have not. */
   const wait = (state: CatchUp['during'], fault: 'fail' | 'hang') => {
@@ -32,7 +28,7 @@ function readers({ isTolerant = false, leads = true, hasSuccessor = true } = {})
       recover: () => void (all = end(all, all.lastId, at.nowMs)),
     }
   }
-  return { broker, wait }
+  return { at, wait }
 }
 
 for (const [state, fault, options, early, late] of [
@@ -50,10 +46,10 @@ for (const [state, fault, options, early, late] of [
   })
 
 t.test('a broker that has given up its leaderships stays fenced until its readers recover', async (t) => {
-  const { broker, wait } = readers()
+  const { at, wait } = readers()
   const hung = wait('fenced', 'hang')
   hung.after(sessionMs)
-  broker.leads = false
+  at.blocksPartitions = 'never'
   t.equal(hung.after(1), 'gives up')
   hung.recover()
   t.equal(hung.after(1), 'continues')

@@ -46,6 +46,7 @@ function started(options: Partial<LifecycleDriverOptions> = {}) {
   } as unknown as ControllerChannel
   const driver: LifecycleDriver = new LifecycleDriver({
     registration: { brokerId: 1, incarnationId: 'first', listeners: [], rack: null, logDirs: ['directory'] },
+    data: { features: [], claim: async () => ({ isIntact: true }) },
     timing,
     store,
     clock: { ...clock, now: () => clock.now() + skew.ms },
@@ -54,7 +55,7 @@ function started(options: Partial<LifecycleDriverOptions> = {}) {
     reached: async (offset) => driver.readersAdvanced(offset),
     barrier: async () => 41,
     toleratesFailures: () => false,
-    blocksPartitions: () => false,
+    blocksPartitions: () => 'never',
     onRegistered: () => undefined,
     onChange: () => void (seen.isServing = driver.isServing),
     onStop: (error) => void seen.stops.push(error),

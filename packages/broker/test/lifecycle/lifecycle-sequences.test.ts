@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import t from 'tap'
 import { initialLifecycleState, type LifecycleEvent } from '../../src/lifecycle/lifecycle-state.ts'
 import { step } from '../../src/lifecycle/lifecycle.ts'
-import { sessionMs, viewOf } from './view.ts'
+import { sessionMs, situationOf } from './situation.ts'
 
 /** The registration is the first record. Each later one unfences or fences the broker in turn, so it is fenced at odd offsets. */
 const isFencedAt = (offset: number) => offset % 2 === 1
@@ -25,8 +25,8 @@ type World = Readonly<typeof registered>
 type Action = (world: World) => World | false
 
 function feed(world: World, event: LifecycleEvent): World {
-  const view = viewOf({ isFenced: () => isFencedAt(world.image) })
-  const { state, effects } = step(world.state, { ...event, nowMs: world.nowMs, view })
+  const at = situationOf({ nowMs: world.nowMs, isFencedInImage: isFencedAt(world.image) })
+  const { state, effects } = step(world.state, { ...event, ...at })
   const next = { ...world, state }
   for (const { type } of effects) {
     if (type === 'wait' || type === 'cancel-wait') next.isWaiting = type === 'wait'

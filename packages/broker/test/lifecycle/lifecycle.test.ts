@@ -3,7 +3,7 @@ import { BrokerError } from '../../src/errors.ts'
 import { initialLifecycleState } from '../../src/lifecycle/lifecycle-state.ts'
 import type { LifecycleEffect, LifecycleEvent, LifecycleState } from '../../src/lifecycle/lifecycle-state.ts'
 import { step } from '../../src/lifecycle/lifecycle.ts'
-import { viewOf } from './view.ts'
+import { situationOf } from './situation.ts'
 
 /** Feeds events to the machine and keeps the last state and effects. */
 function lifecycle(...events: readonly LifecycleEvent[]) {
@@ -17,7 +17,7 @@ function lifecycle(...events: readonly LifecycleEvent[]) {
       return effects
     },
     feed(...more: readonly LifecycleEvent[]) {
-      for (const event of more) ({ state, effects } = step(state, { ...event, nowMs: 0, view: viewOf() }))
+      for (const event of more) ({ state, effects } = step(state, { ...event, ...situationOf() }))
       return effects
     },
   }

@@ -3,6 +3,7 @@ import type { Controller } from '@quorate/controller'
 import type { Store } from '@quorate/store'
 import t from 'tap'
 import { register } from '../../src/lifecycle/registration.ts'
+import { storageRegistration } from '../../src/records/registration.ts'
 
 t.test('a broker names its last registration, though its node has read only older ones yet', async (t) => {
   let brokerEpoch = 7
@@ -37,7 +38,8 @@ t.test('a broker names its last registration, though its node has read only olde
     rack: null,
     logDirs: ['directory'],
   }
-  await register(store, registration, { isFirst: true, signal: new AbortController().signal })
+  const data = { features: [], claim: async () => ({ isIntact: true }) }
+  await register(store, registration, data, { isFirst: true, signal: new AbortController().signal })
   t.match(asked, [{ clusterId: 'shop', previousBrokerEpoch: 20 }])
 })
 
@@ -79,36 +81,33 @@ async function stepsOf({
         steps.push(`register ${previousBrokerEpoch}`),
     },
   } as unknown as Store<Controller>
-  const storage = {
-    hasKeptLogs: () => hasKeptLogs,
+  const stamper = {
     async claim() {
-      steps.push('claim')
-      return { isIntact, disk: undefined, history: undefined }
+      await slowly('claim')
+      return { isIntact }
     },
   }
-  const identity = { brokerId: 1, clusterId, incarnationId: 'next', listeners: [], rack: null, logDirs }
-  const registration = { ...identity, storage, label: { claim: () => slowly('check').then(() => undefined) } }
-  await register(store, registration, { isFirst: true, signal: stop.signal }).catch((error: Error) =>
+  const failures = { aside: { kept: () => (hasKeptLogs ? [{}] : []) } }
+  const data = storageRegistration(
+    { brokerId: 1, store } as never,
+    stamper as never,
+    failures as never,
+    stop.signal,
+  )
+  const registration = { brokerId: 1, clusterId, incarnationId: 'next', listeners: [], rack: null, logDirs }
+  await register(store, registration, data, { isFirst: true, signal: stop.signal }).catch((error: Error) =>
     steps.push(error.message),
   )
   return steps.join(', ')
 }
 
 for (const [name, given, steps] of [
-  ['an intact broker names its previous epoch', {}, 'check, claim, register 20'],
-  ['a broker with damaged storage names no epoch', { isIntact: false }, 'check, claim, register -1'],
-  ['a broker on another disk names no epoch', { logDirs: ['new'] }, 'check, claim, register -1'],
-  [
-    'after a restore, all partitions are held first',
-    { restoredAt: 21 },
-    'check, claim, hold [a b], register 20',
-  ],
-  [
-    'a broker that has registered since the restore holds none',
-    { restoredAt: 20 },
-    'check, claim, register 20',
-  ],
-  ['kept logs are reported first', { hasKeptLogs: true }, 'check, claim, hold [], register 20'],
+  ['an intact broker names its previous epoch', {}, 'claim, register 20'],
+  ['a broker with damaged storage names no epoch', { isIntact: false }, 'claim, register -1'],
+  ['a broker on another disk names no epoch', { logDirs: ['new'] }, 'claim, register -1'],
+  ['after a restore, all partitions are held first', { restoredAt: 21 }, 'claim, hold [a b], register 20'],
+  ['a broker that has registered since the restore holds none', { restoredAt: 20 }, 'claim, register 20'],
+  ['kept logs are reported first', { hasKeptLogs: true }, 'claim, hold [], register 20'],
   ['a broker of another cluster holds nothing', { clusterId: 'other', restoredAt: 21 }, 'claim, register 20'],
   ['a broker that is closed meanwhile claims no storage', { isAborted: true }, 'aborted'],
 ] as const)

@@ -26,14 +26,13 @@ async function sentBetweenBackoffs(
   const sets = new InSyncSets({
     brokerId: 1,
     brokerEpoch: () => 1,
-    partitions: { incomplete: [], takeChanged: () => [] },
-    proposer: {
+    proposer: () => ({
       proposal: (name) =>
         pending.has(name.partitionId)
           ? { ...name, leaderEpoch: 0, partitionEpoch: 0, newIsr: [] }
           : undefined,
       rejected: ({ partitionId }) => void (proposesAgain || pending.delete(partitionId)),
-    },
+    }),
     store: { attempt: { alterPartition } as never },
     clock: {
       ...systemClock,

@@ -13,8 +13,8 @@ const stamper = 'src/stamps/stamper.ts'
 
 /** Those of decisions 103 and 104. Every layer leaves them out. */
 export const diskDuties: Record<string, Edit> = {
-  'compare the recorded stamp': [stamper, '!isOutdated(found, process)', 'true'],
-  'stamp a disk that has changed': ['src/shard-server.ts', 'disk.stamper.changed', '() => {}'],
+  'compare the recorded stamp': [stamper, 'isOutdated(found, process)', 'false'],
+  'stamp a disk that has changed': ['src/own-data/shard-server.ts', 'disk.stamper.changed', '() => {}'],
   'record only a durable stamp': [
     stamper,
     'await this.#write(history)',
@@ -47,7 +47,7 @@ export const duties: Record<string, Edit> = {
   'require the minimum': [leader, 'isBelowMinimum(this.#partition, this.#minimum)', 'false'],
   'remove a laggard': [leader, 'this.#removal.wake()', ';'],
   'resign when isolated': [leader, 'this.#ports.resign(this.#partition)', ''],
-  'confirm a read': ['src/shard-server.ts', 'await store.barrier({ signal })', ''],
+  'confirm a read': ['src/own-data/shard-server.ts', 'await store.barrier({ signal })', ''],
   'refuse another leader epoch': [follower, 'token.leaderEpoch !== leaderEpoch', 'false'],
   'refuse an overtaken request': [follower, 'isOlder(token, shard.accepted)', 'false'],
   'wait for a pending deletion': [follower, ' || this.#unopened.has(shard)', ''],

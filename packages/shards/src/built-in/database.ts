@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
-import { errorMessage } from '@quorate/broker/internal'
+import { errorMessage } from '@quorate/base/internal'
 import type { Finding, LogError } from '@quorate/log'
 import { diskSpaceOf, openAuditedLevel } from '@quorate/log/internal'
 import type { ClassicLevel } from 'classic-level'

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { type Clock, errorCode, sleep } from '@quorate/base'
-import { errorMessage } from '@quorate/broker/internal'
+import { errorMessage } from '@quorate/base/internal'
 import { finalOf } from '../client/calls.ts'
 import type { EventPolls } from '../client/event-polls.ts'
 import type { Route } from '../client/routes.ts'

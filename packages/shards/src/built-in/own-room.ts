@@ -1,5 +1,5 @@
 import type { Cancel } from '@quorate/base'
-import { errorMessage } from '@quorate/broker/internal'
+import { errorMessage } from '@quorate/base/internal'
 import { Declined, ShardError } from '../errors.ts'
 import type { Host } from '../server/extension.ts'
 

@@ -1,4 +1,5 @@
-import { errorMessage, Lookups, type PartitionName } from '@quorate/broker/internal'
+import { errorMessage } from '@quorate/base/internal'
+import { Lookups, type PartitionName } from '@quorate/broker/internal-shards'
 import type { Partition } from '@quorate/controller'
 import { Refusal } from '@quorate/store'
 import { ShardError } from '../errors.ts'

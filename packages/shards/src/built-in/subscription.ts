@@ -1,7 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { checkedOptions, integer, matching, onlyFields, optional, withDefault } from '@quorate/base'
-import { afterOthers } from '@quorate/base/internal'
-import { errorMessage } from '@quorate/broker/internal'
+import { afterOthers, errorMessage } from '@quorate/base/internal'
 import type { z } from 'zod'
 import type { ShardCallOptions } from '../client/calls.ts'
 import { EventPolls, type PollPorts } from '../client/event-polls.ts'

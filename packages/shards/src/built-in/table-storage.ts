@@ -1,4 +1,4 @@
-import type { PartitionName } from '@quorate/broker/internal'
+import type { PartitionName } from '@quorate/broker/internal-shards'
 import { ShardError } from '../errors.ts'
 import { keyOf } from '../format/keys.ts'
 import type { ShardStorage } from '../storage.ts'

@@ -1,5 +1,5 @@
 import { type Cancel, type Clock, errorCode, type Logger } from '@quorate/base'
-import { errorMessage } from '@quorate/broker/internal'
+import { errorMessage } from '@quorate/base/internal'
 import { type Api, isOutcomeUnknown, RpcError } from '@quorate/transport'
 import {
   type BatchedCall,

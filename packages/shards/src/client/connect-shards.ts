@@ -12,8 +12,7 @@ import {
   text,
   withDefault,
 } from '@quorate/base'
-import { loggerOption } from '@quorate/base/internal'
-import { errorMessage } from '@quorate/broker/internal'
+import { errorMessage, loggerOption } from '@quorate/base/internal'
 import { packWithin, unpackValue } from '@quorate/store/internal'
 import type { Address, LoginCredentials, Transport } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'

@@ -1,5 +1,5 @@
 import { flag, number, optional } from '@quorate/base'
-import { defaultSessionTimeoutMs } from '@quorate/broker/internal'
+import { defaultSessionTimeoutMs } from '@quorate/broker/internal-shards'
 import { peerTimeoutLimits } from '../protocol/watch-api.ts'
 
 export const peerWatchChecks = {

@@ -1,7 +1,6 @@
 import { backoffMs, type Clock, errorCode, type Logger, type Random, sleep } from '@quorate/base'
-import { raceSignal } from '@quorate/base/internal'
+import { errorMessage, raceSignal } from '@quorate/base/internal'
 import type { Broker, ControllerChannel } from '@quorate/broker'
-import { errorMessage } from '@quorate/broker/internal'
 import { Refusal } from '@quorate/store'
 import { type LoginCredentials, rpcClient, type RpcClient, type Transport } from '@quorate/transport'
 import { watchApi } from '../protocol/watch-api.ts'

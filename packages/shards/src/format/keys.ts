@@ -1,4 +1,4 @@
-import { type PartitionName, rememberKeys } from '@quorate/broker/internal'
+import { type PartitionName, rememberKeys } from '@quorate/broker/internal-shards'
 
 /** The key of a replica in the storage. A topic's id is never reused, although its name can be. */
 export const keyOf: (partition: PartitionName) => string = rememberKeys(

@@ -1,4 +1,4 @@
-import type { PartitionName } from '@quorate/broker/internal'
+import type { PartitionName } from '@quorate/broker/internal-shards'
 import type { CommandRequest } from '../protocol/command-apis.ts'
 
 /** What a group of commands has decided. Nothing is stored yet. */

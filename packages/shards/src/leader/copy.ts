@@ -1,6 +1,6 @@
 import { errorCode } from '@quorate/base'
 import type { ShardFollower } from '@quorate/broker'
-import { Serial } from '@quorate/broker/internal'
+import { Serial } from '@quorate/broker/internal-shards'
 import { comparePositions, type Position, sequenceOf } from '../format/position.ts'
 import type { Replica } from '../replica/replica.ts'
 import { streakGapMs } from '../replica/storage-calls.ts'

@@ -1,4 +1,4 @@
-import type { PartitionName } from '@quorate/broker/internal'
+import type { PartitionName } from '@quorate/broker/internal-shards'
 import { ShardError } from '../errors.ts'
 import type { StepRequest } from '../protocol/replication-apis.ts'
 import type { Replica } from '../replica/replica.ts'

@@ -1,7 +1,7 @@
 import { errorCode } from '@quorate/base'
 import { afterOthers } from '@quorate/base/internal'
 import type { ControllerChannel } from '@quorate/broker'
-import { Lookups, type Receiver } from '@quorate/broker/internal'
+import { Lookups, type Receiver } from '@quorate/broker/internal-shards'
 import type { Api, RpcClient } from '@quorate/transport'
 import type { Position } from '../format/position.ts'
 import { type Append, appendShardsApi, confirmApi, maxAppends } from '../protocol/frame-apis.ts'

@@ -1,5 +1,5 @@
 import { within } from '@quorate/base/internal'
-import type { PartitionName } from '@quorate/broker/internal'
+import type { PartitionName } from '@quorate/broker/internal-shards'
 import type { LeaderPorts } from './leader-ports.ts'
 
 /** The leader's write of one group of commands, which runs while the group is sent. */

@@ -1,4 +1,4 @@
-import { errorMessage } from '@quorate/broker/internal'
+import { errorMessage } from '@quorate/base/internal'
 import { elementsIn, packValue, type Schema, unpackValue } from '@quorate/store/internal'
 import { z } from 'zod'
 import { ShardError } from '../errors.ts'

@@ -1,7 +1,7 @@
 import type { Random } from '@quorate/base'
 import { afterOthers } from '@quorate/base/internal'
 import type { Broker } from '@quorate/broker'
-import { forEach, type PartitionName } from '@quorate/broker/internal'
+import { forEach, type PartitionName } from '@quorate/broker/internal-shards'
 import { ShardError } from '../errors.ts'
 import { keyOf, partitionOfKey } from '../format/keys.ts'
 import type { LeaderPorts } from '../leader/leader-ports.ts'

@@ -16,7 +16,7 @@ import {
   withMethods,
 } from '@quorate/base'
 import type { ShardServerOptions } from '@quorate/broker'
-import { maxLagCheck } from '@quorate/broker/internal'
+import { maxLagCheck } from '@quorate/broker/internal-shards'
 import type { Controller } from '@quorate/controller'
 import { endPointOfAddress } from '@quorate/controller/internal'
 import type { Address, Authentication, Authorization, LoginCredentials, Transport } from '@quorate/transport'

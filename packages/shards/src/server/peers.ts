@@ -1,7 +1,7 @@
 /** Both ends of the requests between servers. */
 import { errorCode, type Logger } from '@quorate/base'
 import type { ControllerChannel, ShardFollower } from '@quorate/broker'
-import { decodeToken, type HostedServer, Lookups, type PartitionName } from '@quorate/broker/internal'
+import { decodeToken, type HostedServer, Lookups, type PartitionName } from '@quorate/broker/internal-shards'
 import { addressOfEndPoint } from '@quorate/controller/internal'
 import { type Api, handle, type HandledApi, type RpcClient, RpcError } from '@quorate/transport'
 import { refusalOf, ShardError } from '../errors.ts'

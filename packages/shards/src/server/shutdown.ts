@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '@quorate/base'
 import { type Closers, within } from '@quorate/base/internal'
-import type { HostedServer, PartitionName } from '@quorate/broker/internal'
+import type { HostedServer, PartitionName } from '@quorate/broker/internal-shards'
 import type { RpcServer } from '@quorate/transport'
 import type { PeerWatch } from '../failover/peer-watch.ts'
 import { keyOf } from '../format/keys.ts'

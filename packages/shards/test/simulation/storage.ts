@@ -1,4 +1,4 @@
-import type { PartitionName } from '@quorate/broker/internal'
+import type { PartitionName } from '@quorate/broker/internal-shards'
 import type { Chunks } from '../../src/format/snapshot-stream.ts'
 import { decodeVersion } from '../../src/format/version.ts'
 import type { ShardInstallation, ShardReplica, ShardStorage } from '../../src/index.ts'

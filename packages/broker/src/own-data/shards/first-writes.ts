@@ -3,9 +3,7 @@ import { isUnwritten } from '@quorate/controller/internal'
 import type { ControllerChannel } from '../../controller-channel.ts'
 import type { PartitionName } from '../../delta-applier/local-partitions.ts'
 import { isUnknownCommand } from '../../older-controller.ts'
-
-/** The limit for one request. */
-const maxShardsInRequest = 1_000
+import { inRequests, maxPartitionsInRequest } from '../../requests.ts'
 
 /** Tells the controller of the first write to each shard, before it is applied. The shards of one event-loop tick share a request. */
 export class FirstWrites {
@@ -23,7 +21,7 @@ export class FirstWrites {
 
   /** Resolves once that is committed. @throws the error of the request */
   announce({ topicId, partitionId }: PartitionName): Promise<void> {
-    if (this.#next === undefined || this.#next.shards.length === maxShardsInRequest) {
+    if (this.#next === undefined || this.#next.shards.length === maxPartitionsInRequest) {
       const shards: PartitionName[] = []
       this.#next = { shards, recorded: this.#send(shards) }
     }
@@ -44,8 +42,7 @@ export async function markWritten(
   shards: readonly PartitionName[],
 ): Promise<void> {
   try {
-    for (let from = 0; from < shards.length; from += maxShardsInRequest)
-      await store.execute.useShards?.({ shards: shards.slice(from, from + maxShardsInRequest) })
+    for (const some of inRequests(shards)) await store.execute.useShards?.({ shards: some })
   } catch (error) {
     // That controller protects no shard. The next leader epoch removes the mark.
     if (!isUnknownCommand(error)) throw error

@@ -1,15 +1,7 @@
-import {
-  type BackoffLimits,
-  backoffMs,
-  type Cancel,
-  type Clock,
-  EarliestTimer,
-  type Logger,
-  type Random,
-  sleep,
-} from '@quorate/base'
-import { assertInvariant, raceSignal } from '@quorate/base/internal'
-import { type BrokerErrorCode, errorMessage } from '../../errors.ts'
+import { backoffMs, type Cancel, EarliestTimer, sleep } from '@quorate/base'
+import { assertInvariant, errorMessage, raceSignal } from '@quorate/base/internal'
+import type { DataHost } from '../../broker-data.ts'
+import type { BrokerErrorCode } from '../../errors.ts'
 import type { Serial } from '../../serial.ts'
 import type { CopyPlace, CopyQueue } from './copy-queue.ts'
 import { LagTimer } from './lag-timer.ts'
@@ -20,14 +12,10 @@ import type { SummarizedWarnings } from './summarized-warnings.ts'
 export type CopyShard = (follower: ShardFollower, pauseWrites: () => Promise<void>) => Promise<unknown>
 
 /** What all links of a server share. */
-export interface LinkPorts {
+export interface LinkPorts extends Pick<DataHost, 'clock' | 'logger' | 'random' | 'retryBackoff'> {
   readonly copy: CopyShard
   readonly copies: CopyQueue
   readonly maxLagMs: number
-  readonly retryBackoff: BackoffLimits
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
   readonly warnings: SummarizedWarnings
 }
 

@@ -21,10 +21,11 @@ export function checkOrigin(
       details,
     )
   const mount = 'if the controllers have started empty, mount their volumes or restore a backup'
+  const hasIds = identity !== undefined && label.storeId !== undefined
   // After a restore the ids prove nothing, because the backup may be older than the store's id.
-  if (restoredAt === 0 && identity && label.storeId !== undefined && label.storeId !== identity.current())
+  if (restoredAt === 0 && hasIds && label.storeId !== identity.current())
     throw mismatch(`belongs to another store with the cluster id ${clusterId}; ${mount}`, details)
-  if (restoredAt === 0 && label.storeId === undefined && mayHaveData(label) && !knowsDisk(image, label))
+  if (restoredAt === 0 && !hasIds && mayHaveData(label) && !knowsDisk(image, label))
     throw mismatch(
       `is unknown to the controllers of the cluster ${clusterId}; ${mount}. Otherwise they have no shard on it, so start on an empty disk`,
       details,

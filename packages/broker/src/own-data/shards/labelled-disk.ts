@@ -1,28 +1,16 @@
 import { isDeepStrictEqual } from 'node:util'
 import { errorCode } from '@quorate/base'
-import { randomId } from '@quorate/base/internal'
-import { type StampedDisk } from '@quorate/controller/internal'
-import type { StoreIdentity } from '@quorate/store/internal'
+import { errorMessage, randomId } from '@quorate/base/internal'
+import { isUnwritten, servesShards, type StampedDisk } from '@quorate/controller/internal'
+import { identityOf } from '@quorate/store/internal'
 import type { ControllerChannel } from '../../controller-channel.ts'
-import { BrokerError, errorMessage } from '../../errors.ts'
+import { BrokerError } from '../../errors.ts'
+import { type Claim, partitionsOn } from '../../lifecycle/registration.ts'
 import { Stamper, type StamperOptions } from '../../stamps/stamper.ts'
-import {
-  type DiskHistory,
-  followsRestore,
-  type StampingProcess,
-  stampOf,
-  withProcess,
-  withRecorded,
-} from '../../stamps/stamps.ts'
+import { type DiskHistory, followsRestore, stampOf, withRecorded } from '../../stamps/stamps.ts'
 import { type DiskLabel, type LabelStorage, mismatch, readLabel } from './disk-label.ts'
+import { markWritten } from './first-writes.ts'
 import { checkOrigin } from './label-origin.ts'
-
-/** The metadata that a process is about to register with. */
-interface LabelClaim extends StampingProcess, Pick<DiskLabel, 'clusterId' | 'restoredAt'> {
-  /** The disks of the registered process, if that runs release 0.13. It may have caught up on an older copy. */
-  readonly unstampedDiskIds: readonly string[]
-  readonly signal: AbortSignal
-}
 
 interface LabelOptions extends StamperOptions {
   readonly store: Pick<ControllerChannel, 'execute' | 'image'>
@@ -73,26 +61,33 @@ export class LabelledDisk {
    * @returns the stamp for the registration; none if the disk is too full to store it
    * @throws BROKER_STORAGE_MISMATCH if the disk belongs to other metadata, BROKER_STORAGE_FAILED
    */
-  async claim(claim: LabelClaim): Promise<StampedDisk | undefined> {
+  async claim(claim: Claim): Promise<StampedDisk | undefined> {
     const { store, brokerId } = this.#options
-    const { clusterId, restoredAt, signal } = claim
-    // A `ControllerChannel` that is not a store has none.
-    const identity = Reflect.get(store, Symbol.for('quorate.identity')) as StoreIdentity | undefined
+    const { clusterId, restoredAt, registered, signal } = claim
+    const identity = identityOf(store)
     if (this.#label !== undefined) checkOrigin(this.#label, claim, identity, store.image)
     const storeId = this.#label?.storeId ?? identity?.current() ?? (await identity?.assign())
-    const { disk } = await this.stamper.claim(async () => {
+    const disk = await this.stamper.claim(claim, async (begin) => {
       // The disk of a closed server may be in use by the next one.
       signal.throwIfAborted()
       const before = this.#label
       const found = { id: this.logDirs[0], isCopy: before?.isCopy === true, stamps: before?.stamps ?? [] }
-      const current = claim.unstampedDiskIds.includes(found.id) ? withRecorded(found, claim) : found
-      const history = withProcess(this.stamper.checked(current, claim), claim, before !== undefined)
+      // A process of release 0.13 writes no stamps, and may have caught up on an older copy.
+      const isUnstamped = registered?.logDirs.includes(found.id) === true && !servesShards(registered)
+      const { history } = begin(isUnstamped ? withRecorded(found, claim) : found, before !== undefined)
       const label = withHistory({ brokerId, clusterId, restoredAt, ...(storeId && { storeId }) }, history)
       const isStored = await this.#store(label, before?.directoryId === history.id)
       this.#label = label
       this.logDirs[0] = history.id
-      return { history, disk: isStored ? stampOf(history) : undefined }
+      return isStored ? stampOf(history) : undefined
     })
+    const { image } = store
+    // A shard may have had its first write after the backup.
+    if (claim.isRestored)
+      await markWritten(
+        store,
+        partitionsOn(brokerId, image).filter((shard) => isUnwritten(image, shard)),
+      )
     // By setting `restoredAt`, the operator says that this disk has the shards, even if the backup knows another one.
     return disk && followsRestore(claim) && this.#wasUsed ? { ...disk, replaces: disk.id } : disk
   }

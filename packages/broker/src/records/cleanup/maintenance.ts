@@ -1,6 +1,6 @@
 import { type Clock, type Logger, type Offset, sleep } from '@quorate/base'
+import { errorMessage } from '@quorate/base/internal'
 import { inTurns } from '../../delta-applier/in-turns.ts'
-import { errorMessage } from '../../errors.ts'
 import type { RecordWork } from '../memory/record-work.ts'
 import { failure, type PartitionResult } from '../partition/failure.ts'
 import type { ReplicaIndex } from '../replicas/replica-index.ts'

@@ -3,7 +3,7 @@ import { comparisonLevel } from '@quorate/controller/internal'
 import type { ControllerChannel } from '../../controller-channel.ts'
 import { isReplica, type Partition } from '../../delta-applier/local-partitions.ts'
 import { parseLogName } from '../partition/log-name.ts'
-import { inRequests } from './held-partitions.ts'
+import { inRequests } from '../../requests.ts'
 
 /**
  * Tells the controller which replicas a discarded write may have touched, so that the broker's others count as intact. Call it before

@@ -1,37 +1,24 @@
-import type { Logger, Offset } from '@quorate/base'
+import type { Offset } from '@quorate/base'
 import { doubtedReplicas, lacksCompleteReplica } from '@quorate/controller/internal'
+import type { DataHost } from '../../broker-data.ts'
 import type { ControllerChannel } from '../../controller-channel.ts'
 import type { PartitionName } from '../../delta-applier/local-partitions.ts'
+import { inRequests } from '../../requests.ts'
 import type { Replica } from '../replicas/replica.ts'
-
-type Controllers = Pick<ControllerChannel, 'execute'>
-
-/** The limit for one request. */
-const maxPartitionsInRequest = 1_000
-
-/** Splits partitions into requests. There is at least one. */
-export function* inRequests<Item>(items: readonly Item[]): Generator<Item[], void, undefined> {
-  for (let from = 0; from === 0 || from < items.length; from += maxPartitionsInRequest)
-    yield items.slice(from, from + maxPartitionsInRequest)
-}
 
 /** Calls the controller's `holdPartitions`, at least once. A `ControllerChannel` may lack it, and nothing is held then. */
 export async function holdPartitions(
-  { execute }: Controllers,
+  { execute }: Pick<ControllerChannel, 'execute'>,
   names: readonly PartitionName[],
   restoredAt: number | null,
 ): Promise<void> {
-  for (const partitions of inRequests(names.map(({ topicId, partitionId }) => ({ topicId, partitionId }))))
+  const all = names.map(({ topicId, partitionId }) => ({ topicId, partitionId }))
+  for (const partitions of all.length === 0 ? [all] : inRequests(all))
     await execute.holdPartitions?.({ restoredAt, partitions })
 }
 
 /** What {@link HeldPartitions} works with. */
-export interface HeldPartitionsOptions {
-  readonly store: Controllers
-  readonly brokerId: number
-  readonly brokerEpoch: () => number | undefined
-  readonly logger: Logger
-}
+export type HeldPartitionsOptions = Pick<DataHost, 'brokerEpoch' | 'brokerId' | 'logger' | 'store'>
 
 /** Reports the logs of the replicas whose metadata has gone back in time, or that may have lost records, so that the controller can elect the newest. */
 export class HeldPartitions {
@@ -100,7 +87,7 @@ export class HeldPartitions {
           discardedEndOffset: this.discardedEnds.get(key) ?? -1,
         }),
       )
-    if (brokerEpoch !== undefined && ends.length > 0)
+    if (brokerEpoch !== undefined)
       for (const logs of inRequests(ends))
         await store.execute.reportLogEnds?.({ brokerId, brokerEpoch, logs })
     return this.#replicas.size > 0

@@ -1,6 +1,5 @@
-import type { Clock, Logger } from '@quorate/base'
 import { OfflineDirectory } from '@quorate/controller'
-import type { ControllerChannel } from '../../controller-channel.ts'
+import type { DataHost } from '../../broker-data.ts'
 import { directoryOf, partitionKey } from '../../delta-applier/local-partitions.ts'
 import type { OfflineReplicas } from '../../isr/directory-assignments.ts'
 import type { Replica } from '../replicas/replica.ts'
@@ -13,18 +12,16 @@ import { SetAsideLogs } from './set-aside-logs.ts'
 import { wantedDirectory } from './wanted-directory.ts'
 
 /** What {@link LocalFailures} needs from its broker. */
-export interface LocalFailuresOptions {
-  readonly brokerId: number
-  readonly brokerEpoch: () => number | undefined
-  readonly store: Pick<ControllerChannel, 'execute' | 'image'>
+export interface LocalFailuresOptions extends Pick<
+  DataHost,
+  'brokerEpoch' | 'brokerId' | 'clock' | 'logger' | 'store'
+> {
   readonly storage: PartitionStorage
   readonly replicas: () => { get(key: string): Replica | undefined; values(): Iterable<Replica> }
   /** Reports the directories that {@link LocalFailures.wanted} asks for. */
   readonly sendDirectories: () => Promise<void>
   /** The storage has failed as a whole. */
   readonly onFailure: (log: string, error: unknown) => void
-  readonly clock: Clock
-  readonly logger: Logger
 }
 
 /** Takes single replicas out of service and brings them back: after damage, on a full disk, and after a restore of the metadata. */

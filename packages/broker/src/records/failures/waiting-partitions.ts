@@ -1,14 +1,10 @@
-import { type Clock, type Logger, sleep } from '@quorate/base'
+import { sleep } from '@quorate/base'
 import type { ControllerImage, Partition } from '@quorate/controller'
 import { waitingOf } from '@quorate/controller/internal'
+import type { DataHost } from '../../broker-data.ts'
 
 /** What {@link reportWaitingPartitions} works with. */
-export interface WaitingOptions {
-  readonly store: { readonly image: ControllerImage }
-  readonly isServing: () => boolean
-  readonly clock: Clock
-  readonly logger: Logger
-}
+export type WaitingOptions = Pick<DataHost, 'clock' | 'isServing' | 'logger' | 'store'>
 
 /** An ordinary election takes less. */
 const intervalMs = 1_000

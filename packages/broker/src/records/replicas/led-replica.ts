@@ -1,5 +1,5 @@
-import type { Clock, Logger } from '@quorate/base'
-import { errorMessage } from '../../errors.ts'
+import { errorMessage } from '@quorate/base/internal'
+import type { DataHost } from '../../broker-data.ts'
 import type { MemoryBudget } from '../memory/memory-budget.ts'
 import type { MemoryPool } from '../memory/memory-pool.ts'
 import type { RecordWork } from '../memory/record-work.ts'
@@ -11,10 +11,7 @@ import type { Waits } from './waits.ts'
 import type { WriteBuffer } from './write-buffer.ts'
 
 /** What client requests work with. */
-export interface RequestContext {
-  readonly brokerId: number
-  readonly clock: Clock
-  readonly logger: Logger
+export interface RequestContext extends Pick<DataHost, 'brokerId' | 'clock' | 'isServing' | 'logger'> {
   readonly waits: Waits
   readonly isDiskFull: () => boolean
   readonly buffer: WriteBuffer
@@ -25,7 +22,6 @@ export interface RequestContext {
   /** The largest batch that can be replicated. */
   readonly maxBatchBytes: number
   readonly stallReasonOf: (replica: Replica) => string | undefined
-  readonly isServing: () => boolean
   readonly find: (request: LeaderRequest) => Replica | undefined
   /** Whether the metadata has the partition, on any broker. */
   readonly exists: (request: LeaderRequest) => boolean

@@ -1,14 +1,8 @@
-import type { Logger } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
 import type { Change, ChangeReader } from '@quorate/store'
+import type { DataHost } from '../../broker-data.ts'
 import { warnOfInvalidConfigs } from './invalid-configs.ts'
 import type { ReplicaSet } from './replica-set.ts'
-
-interface ReviewOptions {
-  readonly brokerId: number
-  readonly logger: Logger
-  readonly onFailover: (isRunning: boolean) => void
-}
 
 /**
  * The readers that review the leaders when a broker is fenced or returns, which need not change their partitions.
@@ -18,13 +12,13 @@ interface ReviewOptions {
  */
 export function reviewReaders(
   set: ReplicaSet,
-  { brokerId, logger, onFailover }: ReviewOptions,
+  { brokerId, logger, inSyncSets }: DataHost,
 ): ChangeReader<Controller>[] {
   return [
     {
       name: 'awaited followers of the broker',
       async read(change, { signal }) {
-        onFailover(isFailingOver(change))
+        inSyncSets.pauseOrdinary(isFailingOver(change))
         if (changesBrokers(change)) await set.reviewLeaders([...set.index.uncommitted], signal)
       },
     },

@@ -1,22 +1,20 @@
-import { type Clock, errorCode, type Logger, sleep } from '@quorate/base'
+import { errorCode, sleep } from '@quorate/base'
 import { raceSignal } from '@quorate/base/internal'
 import { isBelowMinimum, rooms, takesCopyReports } from '@quorate/controller/internal'
 import { splitBatches } from '@quorate/kafka-protocol'
-import type { ControllerChannel } from '../../controller-channel.ts'
+import type { DataHost } from '../../broker-data.ts'
 import type { CopyRoom } from '../failures/copy-room.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { visitAll } from '../../serial.ts'
 import { type Answer, AnswerKind } from './replica-fetch-api.ts'
 
 /** What {@link BalancerCopies} works with. */
-export interface BalancerCopiesOptions {
-  readonly brokerId: number
-  readonly brokerEpoch: () => number | undefined
-  readonly store: Pick<ControllerChannel, 'execute' | 'image'>
+export interface BalancerCopiesOptions extends Pick<
+  DataHost,
+  'brokerEpoch' | 'brokerId' | 'clock' | 'logger' | 'store'
+> {
   readonly room: CopyRoom
   readonly replicas: () => Iterable<Replica>
-  readonly clock: Clock
-  readonly logger: Logger
 }
 
 const intervalMs = 1_000

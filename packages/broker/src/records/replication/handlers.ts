@@ -5,8 +5,10 @@ import { coordinatorApi, Coordinators } from './coordinator-link.ts'
 import { fetchRejected, type FetchSessions } from './fetch-sessions.ts'
 import { replicaFetchApi } from './replica-fetch-api.ts'
 
-/** The key under which a broker with storage has its fetch sessions. */
+/** The key under which a broker's `replicas` have their fetch sessions. */
 export const fetchSessions: unique symbol = Symbol('fetchSessions')
+
+type Served = Replicas & { readonly [fetchSessions]?: FetchSessions }
 
 /**
  * The RPC handlers with which a broker serves its followers, the coordinators of other brokers and the `quorate` command. Pass them to `serveRpc`, or as `handlers` to `openStore`.
@@ -14,19 +16,16 @@ export const fetchSessions: unique symbol = Symbol('fetchSessions')
  * @param broker - returns what `openBroker` returned, or `undefined` until then: the listener is usually opened first
  */
 export function replicationHandlers(broker: () => { readonly id: number } | undefined): HandledApi[] {
+  const replicas = (): Served | undefined =>
+    (broker() as { readonly replicas?: Served } | undefined)?.replicas
   return [
     handle(replicaFetchApi, (request) => {
-      const sessions = (broker() as { readonly [fetchSessions]?: FetchSessions } | undefined)?.[fetchSessions]
+      const sessions = replicas()?.[fetchSessions]
       if (sessions === undefined) throw fetchRejected('no broker with storage is running at this address')
       return sessions.fetch(request)
     }),
     ...storageHandlers(broker),
-    handle(coordinatorApi, (request) =>
-      Coordinators.receive(
-        (broker() as { readonly replicas?: Replicas } | undefined)?.replicas?.coordinators,
-        request,
-      ),
-    ),
+    handle(coordinatorApi, (request) => Coordinators.receive(replicas()?.coordinators, request)),
   ]
 }
 

@@ -1,7 +1,7 @@
-import { type BackoffLimits, backoffMs, type Cancel, type Clock, errorCode, type Random } from '@quorate/base'
-import { maxPayloadBytes, TransferPace } from '@quorate/base/internal'
+import { backoffMs, type Cancel, errorCode } from '@quorate/base'
+import { errorMessage, maxPayloadBytes, TransferPace } from '@quorate/base/internal'
+import type { DataHost } from '../../broker-data.ts'
 import { partitionKey } from '../../delta-applier/local-partitions.ts'
-import { errorMessage } from '../../errors.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { type AnswerContext, applyAnswer, positionOf } from './apply-answer.ts'
 import type { BalancerCopies } from './balancer-copies.ts'
@@ -21,9 +21,8 @@ import {
 import type { Throttle } from './throttle.ts'
 
 /** What the fetchers of one broker share. */
-export interface FetcherContext extends AnswerContext {
-  readonly brokerId: number
-  readonly brokerEpoch: () => number | undefined
+export interface FetcherContext
+  extends AnswerContext, Pick<DataHost, 'brokerEpoch' | 'brokerId' | 'clock' | 'random' | 'retryBackoff'> {
   /** The connection to a leader at its current address. @throws if the leader has no end point for replication */
   readonly clientOf: (leaderId: number) => PeerClient
   readonly throttle: Throttle
@@ -32,9 +31,6 @@ export interface FetcherContext extends AnswerContext {
   /** How long a request waits for its response on a healthy link, beyond `maxWaitMs`. */
   readonly transferTimeoutMs: number
   readonly maxFrameBytes: number | undefined
-  readonly retryBackoff: BackoffLimits
-  readonly clock: Clock
-  readonly random: Random
 }
 
 interface Session {

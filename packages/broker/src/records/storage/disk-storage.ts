@@ -10,9 +10,8 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
-import { backgroundClock, loggerOption } from '@quorate/base/internal'
+import { backgroundClock, errorMessage, loggerOption } from '@quorate/base/internal'
 import type { DiskSpace } from '@quorate/log'
-import { errorMessage } from '../../errors.ts'
 import { cachedStorage } from './cached-storage.ts'
 import { systemDisk } from './files/disk.ts'
 import type { FileStorageOptions } from './files/file-storage.ts'

@@ -1,15 +1,14 @@
 import { errorCode, type Logger, type Random } from '@quorate/base'
 import { randomId } from '@quorate/base/internal'
-import type { StampedDisk } from '@quorate/controller/internal'
 import { BrokerError, type BrokerErrorCode, isDamage, storageFailed } from '../../errors.ts'
-import type { Stamper } from '../../stamps/stamper.ts'
+import type { Claim, Claimed } from '../../lifecycle/registration.ts'
+import type { BeginStamps } from '../../stamps/stamper.ts'
 import {
   type DiskHistory,
   followsRestore,
   isOutdated,
   type StampingProcess,
   stampOf,
-  withProcess,
 } from '../../stamps/stamps.ts'
 import { isInMemory } from './memory-storage.ts'
 import { decodeOwner, encodeOwner, type Owner } from './owner-record.ts'
@@ -25,29 +24,16 @@ const firstStorageId = 'first'
 const memoryPrefix = 'memory-'
 
 /** A broker process that is about to register. */
-export interface Claim extends StampingProcess {
-  readonly clusterId: string
-  readonly brokerId: number
-  /** This process has not registered before. */
-  readonly isFirst: boolean
+interface StorageClaim extends StampingProcess, Pick<Claim, 'brokerId' | 'clusterId' | 'isFirst'> {
   /** The registered process had partition storage. */
   readonly hadStorage: boolean
-}
-
-/** What a claim has found. */
-export interface ClaimResult {
-  /** Whether the storage holds everything that the registered process acknowledged. */
-  readonly isIntact: boolean
-  /** For the registration; absent if the stamp could not be stored, unless the storage replaces another. */
-  readonly disk: StampedDisk | undefined
-  readonly history: DiskHistory | undefined
 }
 
 /** What a claim needs beside the storage. */
 export interface ClaimPorts {
   /** Called before the claim is recorded, unless the metadata continues the history that the storage has seen. */
   readonly keep: KeepUnknownLogs
-  readonly stamper: Pick<Stamper, 'checked'>
+  readonly begin: BeginStamps
   readonly random: Random
   readonly logger: Logger
 }
@@ -65,9 +51,9 @@ type KeepUnknownLogs = () => Promise<boolean>
  */
 export async function claimStorage(
   storage: PartitionStorage,
-  claim: Claim,
+  claim: StorageClaim,
   ports: ClaimPorts,
-): Promise<ClaimResult> {
+): Promise<Claimed> {
   const result = await withOwner(storage, async (log, owner) => {
     const { clusterId, brokerId } = claim
     if (owner !== undefined && (owner.clusterId !== clusterId || owner.brokerId !== brokerId))
@@ -84,11 +70,10 @@ export async function claimStorage(
     const followsVolume =
       claim.hadStorage && (!wasInMemory || claim.recorded.some(({ id }) => id === found.id))
     if (isNew && followsVolume) warnOfNewStorage(ports.logger, claim)
-    const checked = ports.stamper.checked(found, claim)
-    const history = withProcess(checked, claim, !isNew)
+    const { earlier, history } = ports.begin(found, !isNew)
     const registered = claim.registeredIncarnationId
     const isKnown =
-      checked === found && registered !== undefined && owner?.incarnationIds.includes(registered) === true
+      earlier === found && registered !== undefined && owner?.incarnationIds.includes(registered) === true
     const doubt = claim.isFirst ? storage.doubt : undefined
     const isIntact = isKnown && doubt === undefined
     const replaces = previousId ?? firstStorageId
@@ -106,16 +91,12 @@ export async function claimStorage(
     } catch (error) {
       // A broker with a full disk must start, so that records can be deleted. Its next restart counts as unclean.
       if (errorCode(error) !== 'LOG_DISK_FULL') throw error
-      const stored = checked.stamps.at(-1)
+      const stored = earlier.stamps.at(-1)
       // Under an id that it has not stored, it would take records, and be another disk at its next start.
       if (stored === undefined && (isNew || isReplacement)) return undefined
-      return {
-        isIntact: isIntact && isKept,
-        disk: isReplacement ? { ...disk, ...stored } : undefined,
-        history,
-      }
+      return { isIntact: isIntact && isKept, disk: isReplacement ? { ...disk, ...stored } : undefined }
     }
-    return { isIntact: isIntact && isKept, disk, history }
+    return { isIntact: isIntact && isKept, disk }
   })
   if (result !== undefined) return result
   const message =
@@ -123,7 +104,7 @@ export async function claimStorage(
   throw Object.assign(new Error(message), { code: 'LOG_DISK_FULL' })
 }
 
-function warnOfNewStorage(logger: Logger, claim: Claim): void {
+function warnOfNewStorage(logger: Logger, claim: StorageClaim): void {
   const code: BrokerErrorCode = 'BROKER_STORAGE_NEW'
   const effect = followsRestore(claim)
     ? 'after a restore of the metadata, a partition that no other broker has starts empty'

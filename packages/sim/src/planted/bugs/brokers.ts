@@ -74,7 +74,7 @@ export const brokerBugs: readonly PlantedBug[] = [
   {
     name: 'does not add returning replicas to the ISR',
     package: 'broker',
-    edits: [{ file: 'isr/in-sync-sets.ts', find: 'reset || hasReturned', replace: 'reset' }],
+    edits: [{ file: 'no-data.ts', find: 'reset || hasReturned', replace: 'reset' }],
   },
   {
     name: 'holds partitions that are no longer assigned to it',

@@ -114,8 +114,8 @@ export const recordBugs: readonly PlantedBug[] = [
   }),
   bug('reports a wiped disk as intact', {
     file: 'records/storage/ownership.ts',
-    find: 'return { isIntact: isIntact && isKept, disk, history }',
-    replace: 'return { isIntact: true, disk: { ...disk, replaces: undefined }, history }',
+    find: 'return { isIntact: isIntact && isKept, disk }',
+    replace: 'return { isIntact: true, disk: { ...disk, replaces: undefined } }',
   }),
   diskBug('ignores the recorded stamp', {
     file: 'stamps/stamps.ts',

@@ -1,6 +1,7 @@
 import { errorCode } from '@quorate/base'
+import { errorMessage } from '@quorate/base/internal'
 import { LogError } from '@quorate/log'
-import { errorMessage, remedyFor } from '../../../errors.ts'
+import { remedyFor } from '../../../errors.ts'
 
 /** Linux reports a failed checksum of the file system as EBADMSG, and corrupt metadata as EUCLEAN. Node.js has names for neither. */
 const corruptionNumbers: ReadonlySet<unknown> = new Set([-74, -117])

@@ -11,22 +11,23 @@ import {
 } from '@quorate/base'
 import { childLogger, limitRepeats, raceSignal } from '@quorate/base/internal'
 import type { Controller } from '@quorate/controller'
-import type { Broker } from './broker-api.ts'
-import { ClusterBroker } from './broker.ts'
-import type { ControllerChannel } from './controller-channel.ts'
-import type { LocalPartition, PartitionName } from './delta-applier/local-partitions.ts'
-import { BrokerError } from './errors.ts'
-import { type BrokerOptions, parseBrokerOptions } from './options.ts'
-import { CallbackWatch } from './own-data/shards/callback-watch.ts'
-import { CopyQueue } from './own-data/shards/copy-queue.ts'
-import type { LabelStorage } from './own-data/shards/disk-label.ts'
-import { FirstWrites } from './own-data/shards/first-writes.ts'
-import { LabelledDisk } from './own-data/shards/labelled-disk.ts'
-import type { CopyShard } from './own-data/shards/follower-link.ts'
-import { LocalShards, type ShardHost } from './own-data/shards/local-shards.ts'
-import type { Receiver, ShardFollower } from './own-data/shards/receiver.ts'
-import type { HostedWrite, ShardLeader, ShardWrite } from './own-data/shards/shard-leader.ts'
-import { SummarizedWarnings } from './own-data/shards/summarized-warnings.ts'
+import type { Broker } from '../broker-api.ts'
+import { ClusterBroker } from '../broker.ts'
+import type { ControllerChannel } from '../controller-channel.ts'
+import type { LocalPartition, PartitionName } from '../delta-applier/local-partitions.ts'
+import { BrokerError } from '../errors.ts'
+import { type BrokerOptions, type IsrCandidate, parseBrokerOptions } from '../options.ts'
+import { ownData } from './own-data.ts'
+import { CallbackWatch } from './shards/callback-watch.ts'
+import { CopyQueue } from './shards/copy-queue.ts'
+import type { LabelStorage } from './shards/disk-label.ts'
+import { FirstWrites } from './shards/first-writes.ts'
+import { LabelledDisk } from './shards/labelled-disk.ts'
+import type { CopyShard } from './shards/follower-link.ts'
+import { LocalShards, type ShardHost } from './shards/local-shards.ts'
+import type { Receiver, ShardFollower } from './shards/receiver.ts'
+import type { HostedWrite, ShardLeader, ShardWrite } from './shards/shard-leader.ts'
+import { SummarizedWarnings } from './shards/summarized-warnings.ts'
 
 /** Options of {@link openShardServer}: those of `openBroker`, except the three that it replaces. */
 export interface ShardServerOptions<D extends Controller = Controller> extends Omit<
@@ -168,10 +169,10 @@ export async function openHostedServer<D extends Controller = Controller>(
     maxCopiesPerFollower: _maxCopies,
     ...others
   } = options
-  const isCaughtUp: BrokerOptions['isCaughtUp'] = (candidate) =>
+  const isCaughtUp = (candidate: IsrCandidate): boolean | Promise<boolean> =>
     shards.leaderOf(candidate)?.isCaughtUp(candidate) ?? false
   const given = { ...others, isCaughtUp, logDirs: ['unread'] }
-  const parsed = parseBrokerOptions(given, 'openShardServer')
+  const parsed = parseBrokerOptions('openShardServer', given, absent)
   const { id, store, clock, random, minRetryBackoffMs, maxRetryBackoffMs } = parsed
   const logger = childLogger(parsed.logger, { broker: id })
   const brokerEpoch = (): number | undefined => broker.brokerEpoch
@@ -205,7 +206,7 @@ export async function openHostedServer<D extends Controller = Controller>(
   })
   const broker: ClusterBroker = new ClusterBroker(
     { ...parsed, logDirs: disk.logDirs, publishers: shards.around(parsed.publishers) },
-    { shards, disk },
+    (dataHost) => ownData(dataHost, { isCaughtUp, shards, disk }),
   )
   const leaderOf = (call: string, partition: PartitionName): ShardLeader => {
     const { topicId, partitionId } = partition
