@@ -101,6 +101,20 @@ t.test('a registration that is answered after the stop starts no readers', async
   t.same([driver.name, starts], ['shutting-down', 0])
 })
 
+t.test('the partitions are visited only once a catch-up has run for a session', async (t) => {
+  const timesMs: number[] = []
+  const { clock, seen } = started({
+    reached: never,
+    blocksPartitions() {
+      timesMs.push(clock.now() - startMs)
+      return 'never'
+    },
+  })
+  const startMs = clock.now()
+  await clock.advance(11_000)
+  t.same([timesMs[0], seen.stops], [10_000, []])
+})
+
 t.test('a registered broker outlives the registration timeout', async (t) => {
   const { driver, clock } = await running()
   await clock.advance(2 * timing.initialRegistrationTimeoutMs)

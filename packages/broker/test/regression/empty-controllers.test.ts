@@ -7,7 +7,7 @@ import { type Controller, controller, supportedFeatures } from '@quorate/control
 import { backupStore, moveStore, openStore, restoreStore, type Store } from '@quorate/store'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
-import { type DiskLabel, openShardServer } from '../../src/index.ts'
+import { type ControllerChannel, type DiskLabel, openShardServer } from '../../src/index.ts'
 
 const logger = silentLogger
 const refused = { code: 'BROKER_STORAGE_MISMATCH', message: /another store/ }
@@ -31,7 +31,7 @@ function newDisk(id = 11) {
     label: undefined as DiskLabel | undefined,
     resets: 0,
     /** Runs a server until it is ready. */
-    async serve(store: Store<Controller>) {
+    async serve(store: ControllerChannel) {
       await using server = await openShardServer({
         store,
         id,
@@ -108,6 +108,42 @@ for (const how of ['moveStore', 'restoreStore'])
     await fresh.serve(copy)
     t.type(fresh.label!.storeId, 'string', "a new disk records that store's id")
   })
+
+/** A user's own channel, which forwards the documented members. */
+const channelTo = (store: Store<Controller>): ControllerChannel => ({
+  execute: store.execute,
+  attempt: store.attempt,
+  failed: store.failed,
+  get image() {
+    return store.image
+  },
+  get offset() {
+    return store.offset
+  },
+  hasQuorum: () => store.hasQuorum(),
+  barrier: (options) => store.barrier(options),
+  changes: (options) => store.changes(options),
+  follow: (readers, options) => store.follow(readers, options),
+})
+
+t.test("a disk with a store's id is refused by empty controllers behind a channel without one", async (t) => {
+  const { alone, begin } = world(t)
+  const [own, empty] = [await begin(alone('own')), await begin(alone('empty'))]
+  const disk = newDisk()
+  await disk.serve(own)
+  await disk.serve(channelTo(own))
+  await t.rejects(disk.serve(channelTo(empty)), { ...refused, message: /unknown to the controllers/ })
+  t.same([disk.resets, empty.image.brokers.get(11)], [2, undefined])
+})
+
+t.test('a server does not open on one of our stores that has lost its identity', async (t) => {
+  const { alone, begin } = world(t)
+  const store = await begin(alone('own'))
+  Reflect.deleteProperty(store, Symbol.for('quorate.identity'))
+  const disk = newDisk()
+  await t.rejects(disk.serve(store), { code: 'INVARIANT_BROKEN' })
+  t.same([disk.label, disk.resets], [undefined, 0])
+})
 
 for (const backup of ['before', 'after'])
   t.test(`a backup from ${backup} the first server needs only restoredAt in the label`, async (t) => {

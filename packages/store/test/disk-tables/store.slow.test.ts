@@ -23,6 +23,7 @@ import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
 import { SharedTable } from '../support/shared-table.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 import { catalogue, damage, fill, observed, rowsOf, small, tableFilesIn } from './catalogue.ts'
+import { inside } from '../support/inside.ts'
 
 const [onDisk, inMemory] = [catalogue(), catalogue({})]
 const open = (definition: Any, options: Any): Promise<Any> => openStore(definition, { ...small, ...options })
@@ -63,8 +64,8 @@ for (const [name, backend] of Object.entries(backends))
     await using store = await open(onDisk, { ...(await place()), ...options })
     await setImmediate()
     t.same(
-      [seen.folded, store.offset, store.stateHash, store.image.writes],
-      [0, first.offset, first.stateHash, 12],
+      [seen.folded, store.offset, inside(store).stateHash, store.image.writes],
+      [0, first.offset, inside(first).stateHash, 12],
     )
     t.strictSame(
       [...store.image.files],
@@ -270,8 +271,8 @@ t.test('voters with both kinds have one state hash, also after one has joined fr
   for (const store of [nodes.node(2), ...stores]) await store.barrier()
   for (const store of stores)
     t.strictSame(
-      [store.stateHash, [...store.image.files]],
-      [nodes.node(2).stateHash, [...nodes.node(2).image.files]],
+      [inside(store).stateHash, [...store.image.files]],
+      [inside(nodes.node(2)).stateHash, [...nodes.node(2).image.files]],
     )
   t.same(nodes.logged, [])
 })

@@ -5,6 +5,7 @@ import { z } from 'zod'
 import type { IndexTuning } from '../../src/event-index/storage.ts'
 import { command, event, openStore, projection, type Store, value } from '../../src/index.ts'
 import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
+import { inside } from '../support/inside.ts'
 
 const eventsPerWrite = 20
 const shares = { most: 0.95, half: 0.5, few: 0.02, none: 0 }
@@ -54,7 +55,7 @@ export const writeNext = (store: History) =>
 
 /** A flush otherwise waits for a second, or for megabytes. */
 export function flush(store: object): Promise<void> {
-  const { indexer } = Reflect.get(store, 'eventHistory')
+  const { indexer } = inside(store).eventHistory
   return indexer.flush(indexer.index)
 }
 

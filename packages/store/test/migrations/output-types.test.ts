@@ -23,6 +23,7 @@ import {
 import type { Any } from '../../src/schema/definition/any.ts'
 import { deploy, holding, open, valuesIn, withOptions } from '../support/packed.ts'
 import { backends, inMemory, type Reopen } from '../support/versions.ts'
+import { inside } from '../support/inside.ts'
 
 const text = z.string()
 const output = { writes: 'output' } as const
@@ -457,7 +458,7 @@ t.test('in a table that events change, the pipe keeps the layout, and so the has
   await t.rejects(open(changing(rebundled), place), refusal(/\.pipe\(z\.custom/))
   await t.rejects(open(changing(rebundled.pipe(z.int())), place), refusal(/migration/))
   await using second = await open(changing(rebundled.pipe(z.custom<number>(Number.isInteger))), place)
-  t.same([await valuesIn(second), second.stateHash], [[3], first.stateHash])
+  t.same([await valuesIn(second), inside(second).stateHash], [[3], inside(first).stateHash])
 })
 
 t.test('a transform in the place of a declared type asks for a pipe too', async (t) => {

@@ -9,6 +9,7 @@ import type { Any } from '../../src/schema/definition/any.ts'
 import { threeNodes } from '../support/three-nodes.ts'
 import { inMemory, version } from '../support/versions.ts'
 import { captureWarnings } from '../support/warnings.ts'
+import { inside } from '../support/inside.ts'
 
 async function backupOf(store: Any): Promise<() => Readable> {
   const stream = new PassThrough()
@@ -91,7 +92,7 @@ for (const [name, next] of Object.entries(tightened)) {
             { id: 'b', email: 'b' },
           ],
         })
-        return !one
+        return !inside(one)
           .replicated()
           .memberSchemas.get(2 ** 32)
           .includes('unverified')
@@ -142,7 +143,7 @@ t.test('with `down`, every node accepts writes at every stage of a rolling upgra
   }
   for (const id of [1, 2, 3]) {
     const node = cluster.node(id)
-    await until(() => !node.engine.migrations.arePending(node.replicated().state))
+    await until(() => !inside(node).engine.migrations.arePending(inside(node).replicated().state))
     await node.barrier()
     t.strictSame(
       [...node.image.r],
@@ -170,7 +171,7 @@ t.test('a default that differs between voters refuses the first write, and stops
   const openAll = (hostOf: (id: number) => z.ZodType) =>
     Promise.all([1, 2, 3].map((id) => cluster.open(id, version({ host: hostOf(id) }))))
   const nodes = await openAll((id) => z.string().default(() => `host-${id}`))
-  await until(() => nodes.every((node) => node.replicated().memberSchemas.size === 3))
+  await until(() => nodes.every((node) => inside(node).replicated().memberSchemas.size === 3))
   await t.rejects(nodes[0].execute.put({ rows: [{ id: 'k' }] }), {
     code: 'STORE_DEFINITION_INVALID',
     message: /^r\.host has another default .* prefault\(\)/,

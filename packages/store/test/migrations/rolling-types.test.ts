@@ -8,6 +8,7 @@ import type { Any } from '../../src/schema/definition/any.ts'
 import { collecting, holding, ofLastRelease, open, valuesIn } from '../support/packed.ts'
 import { SharedTable } from '../support/shared-table.ts'
 import { threeNodes } from '../support/three-nodes.ts'
+import { inside } from '../support/inside.ts'
 
 const text = z.string()
 const flag = z.boolean().optional()
@@ -139,7 +140,7 @@ for (const kind of ['table', 'event'] as const)
       await using wider = await open(holding(kind, z.enum(['paid', 'trial'])), place, history)
       await wider.execute.put({ v: 'paid' })
       await using older = await open(holding(kind, z.enum(['paid'])), place, { logger, ...history })
-      await until(() => older.isReady)
+      await until(() => inside(older).isReady)
       await sleep(systemClock, 1000)
       const changes = older.changes()[Symbol.asyncIterator]()
       await changes.next()

@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { command, event, migration, openStore, type Store, table, value } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { threePlaces } from '../programs/everywhere.ts'
+import { inside } from '../support/inside.ts'
 
 const before = { id: z.string(), visits: z.string() }
 const ticks = value(3, z.int(), 0)
@@ -60,7 +61,7 @@ t.test('a migration waits for the last member; until then, a node can be rolled 
     warn() {},
     error: (...logged: unknown[]) => void errors.push(logged),
   }
-  const nodes = new Map<number, Store<Any> & { readonly stateHash?: number }>()
+  const nodes = new Map<number, Store<Any>>()
   const start = async (id: number, definition: Any): Promise<Any> => {
     await nodes.get(id)?.close()
     const options = {
@@ -119,7 +120,7 @@ t.test('a migration waits for the last member; until then, a node can be rolled 
         { id: 'bob', visits: 2 },
       ],
     )
-    t.equal(node.stateHash, one.stateHash)
+    t.equal(inside(node).stateHash, inside(one).stateHash)
   }
   t.notMatch(JSON.stringify(errors), /STORE_STATE_/)
 })

@@ -8,6 +8,7 @@ import { backupStore, connectStore, moveStore, openStore, restoreStore } from '.
 import type { Any } from '../../src/schema/definition/any.ts'
 import { archived, MemoryBucket } from '../support/archiving.ts'
 import { sizable } from '../support/notes.ts'
+import { inside } from '../support/inside.ts'
 
 function site(t: Test, kind: string) {
   const root = t.testdir()
@@ -79,6 +80,6 @@ t.test('a store that is restored from the fixture names its sources', async (t) 
   const { formerIdsOf } = await import('../../src/state-machine/system/former-ids.ts')
   const fixture = (name: string) => join(import.meta.dirname, '../fixtures/former-ids-1', name)
   await using store: Any = await restoreStore(sizable, fixture('backup'), site(t, '').hidden('restored'))
-  t.same(formerIdsOf(store.replicated().state), JSON.parse(readFileSync(fixture('ids.json'), 'utf8')))
+  t.same(formerIdsOf(inside(store).replicated().state), JSON.parse(readFileSync(fixture('ids.json'), 'utf8')))
   t.same(idsIn(store), [1])
 })

@@ -7,6 +7,7 @@ import { archived, MemoryBucket } from '../support/archiving.ts'
 import { people } from '../support/people.ts'
 import { delayHistory } from '../support/slow-history.ts'
 import { threeNodes } from '../support/three-nodes.ts'
+import { inside } from '../support/inside.ts'
 
 const permanent = { history: 'permanent' } as const
 const textsOf = async (store: Any) =>
@@ -73,7 +74,7 @@ t.test(
     for (const id of [1, 2]) await backupStore(node(id), `${root}.backup`)
     await using moved: Any = await moveStore(store, { path: `${root}/moved` })
     t.same(
-      [node(1), node(2), moved].map((each) => each.replicated().history),
+      [node(1), node(2), moved].map((each) => inside(each).replicated().history),
       [undefined, undefined, undefined],
     )
     t.notOk(logged.some(({ message }) => /history/.test(message)))

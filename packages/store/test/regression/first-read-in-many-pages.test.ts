@@ -8,6 +8,7 @@ import { remotePage } from '../../src/client/events/remote-pages.ts'
 import { Transfer } from '../../src/client/events/transfer.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { sizable } from '../support/notes.ts'
+import { inside } from '../support/inside.ts'
 
 t.test(
   'a first read of 100 KB is one page in three slices, and a longer read begins with a small page',
@@ -15,11 +16,11 @@ t.test(
     await using store = await openStore(sizable, { path: t.testdir(), history: 'permanent' })
     const node: Any = store
     async function firstPage(): Promise<{ events: number; requests: number }> {
-      await node.eventHistory.untilIndexed()
+      await inside(node).eventHistory.untilIndexed()
       let requests = 0
       const ask = (message: Uint8Array): Promise<Uint8Array> => {
         requests += 1
-        return node.answer(message)
+        return inside(node).answer(message)
       }
       const { read } = new Transfer({ ask, clock: manualClock(), logger: silentLogger, timeoutMs: 4_000 })
       const range = { after: 0, until: Infinity, limit: Infinity, waitMs: 0, isLinearizable: true }
@@ -43,7 +44,7 @@ t.test('a request without a claim is refused, and does not harm the index', asyn
   await store.execute.say({ count: 1, bytes: 1 })
   const request = { query: [{ tags: [], typeIds: [] }], after: 0, until: Infinity, limit: 1, waitMs: 0 }
   await t.rejects(
-    remotePage((message) => (store as Any).answer(message), request, undefined),
+    remotePage((message) => inside(store).answer(message), request, undefined),
     /has no claim/,
   )
   t.same((await store.status()).problems, [])

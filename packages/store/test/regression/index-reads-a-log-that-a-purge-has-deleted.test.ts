@@ -8,6 +8,7 @@ import { IndexDamagedError } from '../../src/event-index/storage.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { forgetting, linesOf, people } from '../support/people.ts'
 import { SharedTable } from '../support/shared-table.ts'
+import { inside } from '../support/inside.ts'
 
 t.test('a process that has yet to apply a purge does not take the deleted log for a lost one', async (t) => {
   const [table, path, errors] = [new SharedTable(() => 0.5), t.testdir(), [] as string[]]
@@ -38,7 +39,7 @@ t.test('a process that has yet to apply a purge does not take the deleted log fo
   })
   await linesOf(lagging.events())
   phase = 'damaged'
-  lagging.eventHistory.indexer.report(new IndexDamagedError('a page fails its checksum'))
+  inside(lagging).eventHistory.indexer.report(new IndexDamagedError('a page fails its checksum'))
   await rebuilding!.promise
   await store.execute.forget(...forgetting('ann'))
   await store.purge()

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { deposits } from '../support/consuming.ts'
 import { openVirtual } from '../support/virtual-consuming.ts'
+import { inside } from '../support/inside.ts'
 
 for (const failures of [1, 2])
   t.test(
@@ -11,7 +12,7 @@ for (const failures of [1, 2])
       let calls = 0
       const handle = () => {
         if (++calls === failures)
-          clock.setTimer(150, () => (store.parts.clock.wallTime = () => clock.wallTime() - 50))
+          clock.setTimer(150, () => (inside(store).parts.clock.wallTime = () => clock.wallTime() - 50))
         if (calls <= failures) throw new Error('not yet')
       }
       await run(store.consume('export', deposits, handle, { dueAt: () => 0, backoffMs: 400 }))

@@ -6,6 +6,7 @@ import type { Any } from '../../src/schema/definition/any.ts'
 import { archived, archiving } from '../support/archiving.ts'
 import { people } from '../support/people.ts'
 import { SharedTable } from '../support/shared-table.ts'
+import { inside } from '../support/inside.ts'
 
 const reliable = (): number => 0.5
 
@@ -23,11 +24,11 @@ t.test('the pieces of processes with different spans make one snapshot', async (
   const save = async () => {
     table.snapshot = undefined
     await store.snapshot()
-    return { ...table.snapshot!, spans: structuredClone(store.replicated().spans) }
+    return { ...table.snapshot!, spans: structuredClone(inside(store).replicated().spans) }
   }
   const withSpans = await save()
   // As in release 0.8, and in a process that has loaded a snapshot of that release.
-  store.replicated().spans.length = 0
+  inside(store).replicated().spans.length = 0
   const without = await save()
   await store.close()
   t.same([withSpans.spans.length, withSpans.pieces[1]!.length], [1, 131_072])
@@ -39,7 +40,7 @@ t.test('the pieces of processes with different spans make one snapshot', async (
     table.snapshot = { at: one.at, pieces: [...one.pieces.slice(0, 2), ...other.pieces.slice(2)] }
     await using loaded = await open()
     t.equal(loaded.image.profiles.size, 1)
-    t.same(loaded.replicated().spans, one.spans)
+    t.same(inside(loaded).replicated().spans, one.spans)
   }
   t.ok(withSpans.pieces.slice(1).every((piece, at) => Buffer.compare(piece, without.pieces[at + 1]!) === 0))
 })
@@ -52,5 +53,5 @@ t.test('spans of version 1 are in the first piece of the snapshot of a shared lo
   table.snapshot = { at, pieces: pieces.map((piece: string) => Buffer.from(piece, 'base64')) }
   await using store: Any = await openStore(people, { log: sharedOrdering(table.log()) })
   t.equal(store.image.profiles.size, 1)
-  t.match(store.replicated().spans, [{ offset: 1 }])
+  t.match(inside(store).replicated().spans, [{ offset: 1 }])
 })

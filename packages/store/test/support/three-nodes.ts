@@ -3,6 +3,7 @@ import type { Test } from 'tap'
 import { openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { threePlaces } from '../programs/everywhere.ts'
+import { inside } from './inside.ts'
 
 /** Three voters that can be restarted with other definitions and options. */
 export async function threeNodes(t: Test) {
@@ -30,8 +31,8 @@ export async function threeNodes(t: Test) {
   /** Waits until a node has announced the definition and the options that it was opened with. */
   const announced = async (id: number): Promise<void> => {
     const node = nodes.get(id)
-    const facts = `"definition":"${node.engine.schema.checksum}","maxImageBytes":${node.parts.limits.maxImageBytes}`
-    await until(() => node.replicated().memberSchemas.get(id)?.includes(facts))
+    const facts = `"definition":"${inside(node).engine.schema.checksum}","maxImageBytes":${inside(node).parts.limits.maxImageBytes}`
+    await until(() => inside(node).replicated().memberSchemas.get(id)?.includes(facts))
   }
   return {
     logged,

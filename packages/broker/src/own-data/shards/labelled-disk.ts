@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { errorCode } from '@quorate/base'
 import { errorMessage, randomId } from '@quorate/base/internal'
 import { isUnwritten, servesShards, type StampedDisk } from '@quorate/controller/internal'
-import { identityOf } from '@quorate/store/internal'
+import { identityOf, type StoreIdentity } from '@quorate/store/internal'
 import type { ControllerChannel } from '../../controller-channel.ts'
 import { BrokerError } from '../../errors.ts'
 import { type Claim, partitionsOn } from '../../lifecycle/registration.ts'
@@ -23,6 +23,7 @@ export class LabelledDisk {
   readonly stamper: Stamper
   readonly #storage: LabelStorage
   readonly #options: LabelOptions
+  readonly #identity: StoreIdentity | undefined
   /** The disk had changed before this process read its label. */
   readonly #wasUsed: boolean
   /** A write may have failed, so its stamps can be ahead of the disk. */
@@ -47,6 +48,7 @@ export class LabelledDisk {
   private constructor(storage: LabelStorage, options: LabelOptions, label: DiskLabel | undefined) {
     this.#storage = storage
     this.#options = options
+    this.#identity = identityOf(options.store)
     this.#label = label
     this.#wasUsed = label !== undefined && label.stamps?.[0]!.count !== 0
     this.logDirs = [label?.directoryId ?? randomId(options.random)]
@@ -64,7 +66,7 @@ export class LabelledDisk {
   async claim(claim: Claim): Promise<StampedDisk | undefined> {
     const { store, brokerId } = this.#options
     const { clusterId, restoredAt, registered, signal } = claim
-    const identity = identityOf(store)
+    const identity = this.#identity
     if (this.#label !== undefined) checkOrigin(this.#label, claim, identity, store.image)
     const storeId = this.#label?.storeId ?? identity?.current() ?? (await identity?.assign())
     const disk = await this.stamper.claim(claim, async (begin) => {

@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { command, copyStore, openStore, type Store, table } from '../../../src/index.ts'
 import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
 import { sharedOrdering } from '../../../src/backends/shared/shared-ordering.ts'
+import { inside } from '../../support/inside.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 
 const counters = table(1, { name: z.string(), count: z.int() }, { key: 'name' })
@@ -42,9 +43,9 @@ t.test('a store goes from one file to a table and back while commands are called
     const calling = Promise.all(['a', 'b'].map((name) => addUntilMoved(store, name)))
     const moved = await copyStore(store, place())
     for (const [index, count] of (await calling).entries()) counts[index]! += count
-    const { offset, stateHash } = store as typeof store & { readonly stateHash: number }
+    const { offset, stateHash } = inside(store)
     await store.close()
-    t.match(moved, { offset, stateHash })
+    t.match(inside(moved), { offset, stateHash })
     await moved.execute.add({ name: 'a' })
     counts[0]! += 1
     await moved.close()

@@ -1,5 +1,4 @@
 // Virtual time.
-import assert from 'node:assert'
 import { sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
@@ -7,16 +6,14 @@ import t, { type Test } from 'tap'
 import { backupStore, connectStore, moveStore, openStore, restoreStore } from '../../../src/index.ts'
 import { copyBackup, runningSource } from '../../../src/internal.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
+import { inside } from '../../support/inside.ts'
 import { idsOf, range, sizable } from '../../support/notes.ts'
 
 const maxFrameBytes = 262_144
 const peers = { 1: 'one' }
 const history = 'permanent'
 
-function hashOf(store: object): number {
-  assert('stateHash' in store && typeof store.stateHash === 'number')
-  return store.stateHash
-}
+const hashOf = (store: object): number => inside(store).stateHash
 
 /** A leader, an observer with a client listener for larger frames, an observer without a disk, and a client. */
 async function cluster(t: Test) {

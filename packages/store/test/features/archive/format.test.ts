@@ -11,6 +11,7 @@ import { unseal } from '../../../src/features/archive/format/envelope.ts'
 import { describeArchive, directoryBucket, restoreStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { linesOf, people } from '../../support/people.ts'
+import { inside } from '../../support/inside.ts'
 
 // A base has the first note. Chunks have a payment, a second note, and the erasure of ann.
 const fixture = join(import.meta.dirname, '../../fixtures/archive-1')
@@ -94,5 +95,5 @@ t.test('an exit of layout 4 and a snapshot have the offset before a jump', async
   )
   const backup = join(fixture, '../archive-4/advanced.backup')
   await using store: Any = await restoreStore(people, backup, { path: join(root, 'backup') })
-  t.equal(store.replicated().sessions.restoredFrom, 3)
+  t.equal(inside(store).replicated().sessions.restoredFrom, 3)
 })

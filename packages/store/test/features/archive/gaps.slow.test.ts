@@ -11,6 +11,7 @@ import type { Any } from '../../../src/schema/definition/any.ts'
 import { lineageOf, originalAndCopy, write } from '../../support/archive-copies.ts'
 import { archived, archiving, contentsOf, MemoryBucket } from '../../support/archiving.ts'
 import { forgetting, people } from '../../support/people.ts'
+import { inside } from '../../support/inside.ts'
 
 const refusalAt = (offset: number) => ({ code: 'STORE_ARCHIVE_LINEAGES', details: { offset } })
 const objectsOf = (bucket: MemoryBucket) =>
@@ -180,7 +181,7 @@ t.test('a fork that is older than the spans restores with a warning', async (t) 
   const view = Object.assign(viewOf(bucket), { isAway: true })
   await using original = await reopen(view)
   // As after 1,024 later spans, only those from the last write on are left.
-  const { spans } = original.replicated()
+  const { spans } = inside(original).replicated()
   spans.splice(0, spans.length, { ...spans.at(-1), offset: offset + 1 })
   view.isAway = false
   await archived(original)
@@ -221,11 +222,11 @@ t.test('outages, snapshots, purges and moves of one log cause no refusal, warnin
   const source = store
   const busy = Promise.allSettled([source.purge(), writeEach(source, 'moving', Infinity)])
   store = await moveStore(source, { ...options, archive: { bucket: view }, path: `${root}/moved` } as Any)
-  const ids = source
+  const ids = inside(source)
     .replicated()
     .spans.slice(0, -1)
     .flatMap(({ first, last }: Any) => Array.from({ length: last - first + 1 }, (_, index) => first + index))
-  t.ok(ids.every((id: number) => holds(store.replicated().spans, { id, offset: store.offset })))
+  t.ok(ids.every((id: number) => holds(inside(store).replicated().spans, { id, offset: store.offset })))
   await source.close().then(() => busy)
   await writeEach(store, 'moved', 2)
   view.isAway = false
@@ -271,12 +272,16 @@ t.test('only a store with a lineage has spans, one for each term, and its backup
     await writeEach(store, 'row', 3)
     if (opening === open) await archived(store).then(() => writeEach(store, 'row', 3))
     await store.snapshot()
-    counts.push(store.replicated().spans.length)
+    counts.push(inside(store).replicated().spans.length)
     await backupStore(store, `${root}/backup`)
   }
   t.same(counts, [0, 1, 2, 3])
   await using restored: Any = await restoreStore(people, `${root}/backup`, { path: `${root}/restored` })
-  t.ok(restored.replicated().spans.every(({ offset }: Any) => offset >= restored.restoredAt))
+  t.ok(
+    inside(restored)
+      .replicated()
+      .spans.every(({ offset }: Any) => offset >= restored.restoredAt),
+  )
 })
 
 t.test('a restore reads the bases after later gaps at once', async (t) => {

@@ -7,6 +7,7 @@ import type { Any } from '../../../src/schema/definition/any.ts'
 import { archived, contentsOf, MemoryBucket } from '../../support/archiving.ts'
 import { people } from '../../support/people.ts'
 import { SharedTable } from '../../support/shared-table.ts'
+import { inside } from '../../support/inside.ts'
 
 // tap's limit counts virtual time too.
 const timeout = 86_400_000
@@ -98,9 +99,9 @@ for (const hasGap of [false, true])
       await outlast(successor)
       // The database returns while the archiver's loops wait at their barriers, and not between two attempts.
       const earlier = written()
-      const confirm = former.store.confirm.bind(former.store)
+      const confirm = inside(former.store).confirm.bind(inside(former.store))
       const returned = sleep(systemClock, 60_000).then(reconnect)
-      former.store.confirm = (options: object) => returned.then(() => confirm(options))
+      inside(former.store).confirm = (options: object) => returned.then(() => confirm(options))
       await sleep(systemClock, 90_000)
       t.equal(former.store.offset, successor.store.offset)
       t.same(written(), earlier)

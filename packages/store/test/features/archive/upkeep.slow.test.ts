@@ -11,6 +11,7 @@ import { readBatch } from '../../../src/protocol/batch-codec.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { archived, archiving, contentsOf, type MemoryBucket } from '../../support/archiving.ts'
 import { forgetting, people } from '../../support/people.ts'
+import { inside } from '../../support/inside.ts'
 
 const dayMs = 86_400_000
 const codesOf = async (store: Any) => (await store.status()).problems.map(({ code }: Any) => code)
@@ -187,7 +188,7 @@ t.test('an idle store whose log ends in an abandoned transaction gets its base',
     await archived(store)
   }
   await t.rejects(store.execute.noteMany({ user: 'ann', text: 'x'.repeat(1_000), count: 1_500 }))
-  await until(() => store.replicated().last.id === headOf(bucket).last.id)
+  await until(() => inside(store).replicated().last.id === headOf(bucket).last.id)
   skip(dayMs)
   await until(() => bucket.names('bases/').length === 2)
   await archived(store)

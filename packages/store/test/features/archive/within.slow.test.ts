@@ -8,6 +8,7 @@ import { lineageOf, write } from '../../support/archive-copies.ts'
 import { archived, archiving, contentsOf } from '../../support/archiving.ts'
 import { people } from '../../support/people.ts'
 import { SharedTable } from '../../support/shared-table.ts'
+import { inside } from '../../support/inside.ts'
 
 const newTable = () => new SharedTable(() => 0.5, { isInstant: true })
 
@@ -36,7 +37,7 @@ for (const situation of ['after an upgrade', 'with the same seed'])
     await using first = await open(table)
     await writeWithin(first, 'old', 1).then(() => archived(first))
     // A snapshot of release 0.8 has no spans.
-    if (situation === 'after an upgrade') first.replicated().spans.length = 0
+    if (situation === 'after an upgrade') inside(first).replicated().spans.length = 0
     await writeWithin(first, 'shared', 1)
     const [offset, before] = [await archived(first), await contentsOf(first)]
     await first.snapshot().then(() => first.close())

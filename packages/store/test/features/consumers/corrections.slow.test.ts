@@ -7,6 +7,7 @@ import type { Any } from '../../../src/schema/definition/any.ts'
 import { consumed, deposits, openConsuming, relay, steady } from '../../support/consuming.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { captureWarnings } from '../../support/warnings.ts'
+import { inside } from '../../support/inside.ts'
 
 t.test(
   'a dead holder is replaced although every request changes the leader, and a live one is not',
@@ -26,7 +27,7 @@ t.test(
     await delay(2_500)
     await until(() => holder.isActive)
     t.notOk(others.some(({ isActive }) => isActive))
-    dead.commands.call = () => Promise.reject(Object.assign(new Error(), { code: 'STORE_CLOSED' }))
+    inside(dead).commands.call = () => Promise.reject(Object.assign(new Error(), { code: 'STORE_CLOSED' }))
     const offset = await second.execute.deposit({ account: 'ann', cents: 1 })
     await second.consumers.reached('pay', offset, { signal: AbortSignal.timeout(20_000) })
   },
@@ -35,7 +36,7 @@ t.test(
 t.test('a holder that cannot read gives the name up, and competes again once it can', async (t) => {
   const { node, client, deposit, withdrawn } = await openConsuming(t, 0)
   const start = (store: Any) => store.consume('pay', deposits, relay, { leaseMs: 400 })
-  const { reader } = node.eventHistory
+  const { reader } = inside(node).eventHistory
   reader.page = () => Promise.reject(Object.assign(new Error(), { code: 'STORE_NO_LEADER' }))
   const [, other] = [await start(node), await start(client)]
   await deposit('ann', 1)
@@ -52,7 +53,7 @@ t.test(
     const { node, client, deposit, withdrawn } = await openConsuming(t, 0)
     const start = (store: Any) => store.consume('pay', deposits, relay, { leaseMs: 400 })
     const [, other] = [await start(node), await start(client)]
-    const caller = node.commands
+    const caller = inside(node).commands
     const call = caller.call.bind(caller)
     const unknown = Object.assign(new Error(), { code: 'STORE_OUTCOME_UNKNOWN' })
     caller.call = (command: string, ...rest: unknown[]) =>
@@ -113,8 +114,8 @@ t.test("an error of the handler's other calls is no outage", async (t) => {
 
 t.test('a name has a lag during an outage, and while no process runs it', async (t) => {
   const { node, info, gauges } = await openConsuming(t, 1)
-  const call = node.commands.call.bind(node.commands)
-  node.commands.call = (name: string, ...rest: Any[]) =>
+  const call = inside(node).commands.call.bind(inside(node).commands)
+  inside(node).commands.call = (name: string, ...rest: Any[]) =>
     name.endsWith('withdraw')
       ? Promise.reject(Object.assign(new Error(), { code: 'STORE_UPGRADE_PENDING' }))
       : call(name, ...rest)

@@ -7,6 +7,7 @@ import { ConsumerTerm } from '../../../src/features/consumers/client/consumer-te
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { deposits, openConsuming, relay, steady } from '../../support/consuming.ts'
 import { range } from '../../support/ledger.ts'
+import { inside } from '../../support/inside.ts'
 
 const parking = { ...steady, retries: 0, onFailure: 'park' }
 const key = ({ data }: Any) => data.account
@@ -196,9 +197,9 @@ for (const code of ['STORE_NO_LEADER', 'STORE_UPGRADE_PENDING'])
     `a consumer from now on misses nothing after its start, although its claims meet ${code}`,
     async (t) => {
       const { node, deposit, withdrawn } = await openConsuming(t, 1)
-      const call = node.commands.call.bind(node.commands)
+      const call = inside(node).commands.call.bind(inside(node).commands)
       let failures = 0
-      node.commands.call = (command: string, ...rest: unknown[]) =>
+      inside(node).commands.call = (command: string, ...rest: unknown[]) =>
         command === '.consumers' && failures++ < 4
           ? Promise.reject(Object.assign(new Error(), { code }))
           : call(command, ...rest)

@@ -23,6 +23,7 @@ import { EntityFold } from '../../../src/client/events/entity-fold.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { balance, bank } from '../../support/entity-bank.ts'
 import { range } from '../../support/ledger.ts'
+import { inside } from '../../support/inside.ts'
 
 const { Deposited, Withdrawn } = bank
 const permanent = { history: 'permanent' } as const
@@ -108,7 +109,7 @@ t.test('a load that outlasts the wait fails without an effect, and serves the re
     await store.execute.depositMany({ ...ann, cents: 1, count: 2_000 })
   }
   await using store: Any = await openStore(bank, { path, ...permanent, commandTimeoutMs: 1_000 })
-  const [{ reader }, gate] = [store.eventHistory, Promise.withResolvers<void>()]
+  const [{ reader }, gate] = [inside(store).eventHistory, Promise.withResolvers<void>()]
   const page = reader.page.bind(reader)
   reader.page = (...args: Any[]) => gate.promise.then(() => page(...args))
   await t.rejects(store.execute.pay({ ...ann, cents: 1 }), { code: 'STORE_INDEX_PENDING' })
@@ -159,7 +160,7 @@ t.test('events that are rolled back leave the entity', async (t) => {
 t.test('events of a batch that the log refuses leave the entity', async (t) => {
   await using store = await open(t)
   await store.execute.deposit({ ...ann, cents: 100 })
-  const { ordering } = store.parts
+  const { ordering } = inside(store).parts
   const append = ordering.append.bind(ordering)
   ordering.append = () => ((ordering.append = append), false)
   const paid = store.execute.pay({ ...ann, cents: 60 })
@@ -310,9 +311,9 @@ t.test('a read without a cache starts again if its events are erased between two
   const page = async (request: Any) => {
     if (++pages === 2)
       await store.execute.deposit({ account: 'bob', cents: 1 }, { erase: { tags: tags(ann) } })
-    return store.eventHistory.reader.page(request)
+    return inside(store).eventHistory.reader.page(request)
   }
-  const { entities, events } = store.engine
+  const { entities, events } = inside(store).engine
   const plan = entities.find(balance)
   t.match(await new EntityFold(plan, tags(ann), events).read(plan.keyOf(ann), { page }, Infinity, true), {
     state: 0,

@@ -13,6 +13,7 @@ import { SharedTable } from '../../support/shared-table.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import { captureWarnings } from '../../support/warnings.ts'
 import { readBatch } from '../../../src/protocol/batch-codec.ts'
+import { inside } from '../../support/inside.ts'
 
 const history = 'permanent'
 const kept = ['1 bob before', '3 nobody 5', '7 bob after', '9']
@@ -140,7 +141,7 @@ t.test('a member that is away is named, and purges when it returns', async (t) =
   await t.rejects(client.purge(), { code: 'STORE_PURGE_INCOMPLETE', details: { members: [1] } })
   t.same([...new Set(Object.keys(plantedIn(t.testdirName)).map((file) => file[0]))], ['1'])
   const returned: Any = await nodes.open(1, people, options)
-  await until(() => returned.replicated().purge?.ready?.done.length === 3)
+  await until(() => inside(returned).replicated().purge?.ready?.done.length === 3)
   t.same(plantedIn(t.testdirName), {})
   t.same(await linesOf(returned.events()), kept)
   t.same(nodes.logged, [])
@@ -162,7 +163,7 @@ t.test('a purge ends although no term lasts for a copy of all receipts', async (
     [first, second],
     [second, first],
   ]) {
-    const { ordering } = store.parts
+    const { ordering } = inside(store).parts
     const append = ordering.append.bind(ordering)
     ordering.append = (bytes: Uint8Array) => {
       if (readBatch(bytes).history?.mark?.kind !== 'import' || ++imports % 3 > 0) return append(bytes)

@@ -10,6 +10,7 @@ import type { Any } from '../../../src/schema/definition/any.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
 import { captureWarnings } from '../../support/warnings.ts'
 import { collect } from '../metrics/collect.ts'
+import { inside } from '../../support/inside.ts'
 
 /** Three nodes with permanent history. */
 async function cluster(t: Test, first: Any, shared: object = {}) {
@@ -86,7 +87,7 @@ for (const [name, [before, after]] of Object.entries(upgrades))
     await nodes[2]!.execute.write({ id: 2, v: '6' })
     for (const node of nodes) {
       await node.barrier()
-      t.same([node.stateHash, node.image.rows.size], [nodes[2]!.stateHash, 2])
+      t.same([inside(node).stateHash, node.image.rows.size], [inside(nodes[2]).stateHash, 2])
       t.equal((await Array.fromAsync(node.events())).length, 'Written' in after! ? 3 : 0)
     }
   })

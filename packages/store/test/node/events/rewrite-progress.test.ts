@@ -6,6 +6,7 @@ import { backupStore, command, event, openStore, restoreStore } from '../../../s
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { range } from '../../support/ledger.ts'
 import { collect } from '../metrics/collect.ts'
+import { inside } from '../../support/inside.ts'
 
 function application(tagsVersion: number) {
   const Paid = event(1, { id: z.int() }, { tags: ({ id }) => [`${tagsVersion}:${id}`], tagsVersion })
@@ -31,7 +32,7 @@ t.test(
     const set = (name: string, value: number): void => {
       if (name !== 'store_rewrite_remaining' || (value === 0 && seen.length === 0)) return
       seen.push(value)
-      if (value === 0) isNewestAtZero = store.eventHistory.indexer.isNewest
+      if (value === 0) isNewestAtZero = inside(store).eventHistory.indexer.isNewest
     }
     const metrics = { ...collect().metrics, set }
     await using store: Any = await openStore(application(2), { path: `${path}/restored`, metrics })

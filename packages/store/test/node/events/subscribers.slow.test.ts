@@ -8,6 +8,7 @@ import t, { type Test } from 'tap'
 import { connectStore, openStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
+import { inside } from '../../support/inside.ts'
 
 /** No wait ends by its timeout within a test. */
 const longWaits = { commandTimeoutMs: 60_000 }
@@ -35,7 +36,7 @@ async function open(t: Test, place: string) {
   opened.push(store, node)
   await store.execute.deposit({ account: 'first', cents: 0 })
   await centsOf(store.events(of('first')))
-  const { indexer } = node.eventHistory
+  const { indexer } = inside(node).eventHistory
   const counts = { searches: 0, waiting: 0 }
   const [search, matched] = [indexer.index.search.bind(indexer.index), indexer.matched?.bind(indexer)]
   indexer.index.search = (...args: Any[]) => (counts.searches++, search(...args))

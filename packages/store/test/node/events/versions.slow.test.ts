@@ -24,13 +24,14 @@ import { centsOf, ledger, range } from '../../support/ledger.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import { captureWarnings } from '../../support/warnings.ts'
+import { inside } from '../../support/inside.ts'
 
 const history = 'permanent'
 const money = { account: z.string(), cents: z.int() }
 const byAccount = ({ account }: Any) => [`account:${account}`]
 const ann = { tags: ['account:ann'] }
-const generationOf = (store: Any) => store.replicated().history.generations?.current?.id
-const isRewriting = (store: Any) => store.replicated().history.generations?.next !== undefined
+const generationOf = (store: Any) => inside(store).replicated().history.generations?.current?.id
+const isRewriting = (store: Any) => inside(store).replicated().history.generations?.next !== undefined
 
 function bank(Withdrawn: Any, options: object = { tags: byAccount }): Any {
   const Deposited = event(1, money, options)
@@ -127,7 +128,7 @@ t.test('a rewrite wakes a subscriber whose tag it adds to an event', async (t) =
   const nodes = await threeNodes(t)
   await nodes.openAll(tagging(byAccount), () => ({ history }))
   const follower = await nodes.upgrade(1, tagging(withSize))
-  const { indexer } = follower.eventHistory
+  const { indexer } = inside(follower).eventHistory
   const [matched, waits] = [indexer.matched.bind(indexer), [] as Promise<void>[]]
   // This wait has no timeout.
   indexer.matched = (query: Any) =>
@@ -290,8 +291,8 @@ t.test('an interrupted rewrite is resumed, under writes, a backup and a move', a
   let begun: number
   {
     await using store: Any = await openStore(next, { path: `${path}/a` })
-    await until(() => store.replicated().history.generations.next?.copied > 0)
-    begun = store.replicated().history.generations.next.id
+    await until(() => inside(store).replicated().history.generations.next?.copied > 0)
+    begun = inside(store).replicated().history.generations.next.id
   }
   await using store: Any = await openStore(next, { path: `${path}/a` })
   t.ok(isRewriting(store))
