@@ -19,7 +19,7 @@ const packages = Map.groupBy(entries, ({ specifier }) => specifier.split('/')[1]
 /** These only re-export names of their package. */
 const light = /store\/core|controller\/fold|broker\/delta-applier/
 const note =
-  'Generated from the doc comments by `REWRITE=1 pnpm test test/api-reference`. Internal names are left out.'
+  'Generated from the doc comments by `REWRITE=1 pnpm test --all test/api-reference`. Internal names are left out.'
 
 for (const [name, files] of packages) {
   t.test(`the API reference of ${name} matches its doc comments`, async (t) => {

@@ -1,18 +1,27 @@
 /**
- * `pnpm test:newest-zod`: runs the quick tests of schemas on the newest zod in our range, which a new user gets whatever the
+ * `pnpm test:newest-zod`: runs the unit tests of schemas on the newest zod in our range, which a new user gets whatever the
  * lockfile says. zod is installed into a temporary directory.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, mkdtempDisposableSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  globSync,
+  mkdtempDisposableSync,
+  readFileSync,
+  realpathSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 const root = join(import.meta.dirname, '..', '..')
-const tests = [
-  'packages/store/test/schema',
-  'packages/store/test/migrations',
-  ...['values', 'tables', 'types', 'commands'].map((name) => `packages/shards/test/built-in/${name}.test.ts`),
-]
+const tests = globSync(
+  [
+    'packages/store/test/{schema,migrations}/**/*.test.ts',
+    'packages/shards/test/built-in/{values,tables,types,commands}{,.slow}.test.ts',
+  ],
+  { cwd: root, exclude: ['**/*.integration.test.ts'] },
+)
 
 function manifestIn(directory: string): { version: string; dependencies: Record<string, string> } {
   return JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as ReturnType<typeof manifestIn>

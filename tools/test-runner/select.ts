@@ -24,7 +24,7 @@ export const isOfProgram = (file: string): boolean => /^(examples|torture)\b/.te
 export const isIntegration = (file: string): boolean =>
   isOfProgram(file) || file.endsWith('.integration.test.ts')
 
-/** Unit tests that take more than about five seconds. They belong to the integration suite, so that `pnpm test` stays quick. */
+/** Unit tests that take a second of CPU or more. They belong to the integration suite, so that `pnpm test` stays quick. */
 export const isSlow = (file: string): boolean => file.endsWith('.slow.test.ts')
 
 /** Finds the files of `suite` below `paths`, or in the whole repository at `root`. A file that is named runs in every suite. */

@@ -23,6 +23,14 @@ else {
     }),
   )
   // The programs of the store's own tests, as they are.
-  for (const program of ['bank', 'flags', 'many-keys.slow', 'moved', 'orders', 'registry', 'scopes'])
+  for (const program of [
+    'bank.slow',
+    'flags',
+    'many-keys.slow',
+    'moved',
+    'orders',
+    'registry',
+    'scopes.slow',
+  ])
     await import(`../../store/test/programs/${program}.test.ts`)
 }

@@ -24,14 +24,14 @@ else {
   archivesThroughFailover(place)
   // The programs of the store's own tests, as they are.
   for (const program of [
-    'bank',
+    'bank.slow',
     'events.slow',
     'flags',
     'many-keys.slow',
     'moved',
     'orders',
     'registry',
-    'scopes',
+    'scopes.slow',
   ])
     await import(`../../store/test/programs/${program}.test.ts`)
 }

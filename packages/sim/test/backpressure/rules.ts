@@ -37,7 +37,7 @@ const ofHeld = titled('store/test/node/leader/held-requests.test.ts')
 const ofDeferred = titled('store/test/client/calls/deferred-commands.test.ts')
 const ofResponses = titled('store/test/node/rpc/large-responses.slow.test.ts')
 const ofChannel = titled('transport/test/backpressure/channel-gate.test.ts')
-const ofSocket = titled('transport-tcp/test/connection-gate.test.ts')
+const ofSocket = titled('transport-tcp/test/connection-gate.slow.test.ts')
 
 /** Every rule of deferral and of the gates. */
 export const rules: readonly Rule[] = [
