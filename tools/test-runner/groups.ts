@@ -12,7 +12,7 @@ export function usesVirtualTime(source: string): boolean {
 }
 
 /** Long files have smaller groups, so that the run does not end with a single busy core. */
-const maxGroupSizeOf = (file: string): number => (isIntegration(file) ? 5 : isSlow(file) ? 15 : 30)
+const maxGroupSizeOf = (file: string): number => (isIntegration(file) ? 5 : isSlow(file) ? 15 : 60)
 
 /** Files of one package import the same modules. */
 const packageOf = (file: string): string =>

@@ -32,7 +32,7 @@ t.test('each path that selects nothing is a problem', async (t) => {
 })
 
 t.test('every file is in one group, with files of its own package and kind', async (t) => {
-  const many = Array.from({ length: 70 }, (_, index) => `packages/a/test/${index}.test.ts`)
+  const many = Array.from({ length: 130 }, (_, index) => `packages/a/test/${index}.test.ts`)
   const others = [two, 'packages/b/test/x.test.ts']
   const groups = groupsOf([...many, ...others], 2, (file) =>
     file === many[0] ? '// Own process: heap.' : '',
@@ -40,7 +40,7 @@ t.test('every file is in one group, with files of its own package and kind', asy
   t.same(groups.flat().toSorted(), [...many, ...others].toSorted())
   t.same(
     groups.map(({ length }) => length),
-    [23, 23, 23, 1, 1, 1],
+    [43, 43, 43, 1, 1, 1],
   )
   t.equal(groupsOf(many.slice(0, 4), 2, () => '').length, 2, 'a few files still use every core')
 })

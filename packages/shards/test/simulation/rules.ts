@@ -97,8 +97,8 @@ export const tableRules: Readonly<Record<string, readonly Edit[]>> = {
   'tables, rule 2: a group without effects is confirmed': [
     [
       round,
-      'if (change !== undefined) this.#writes = taken',
-      'if (change !== undefined) this.#writes = taken; else this.#respond(taken)',
+      'else this.#writes = taken',
+      'else this.#writes = taken; if (change === undefined) this.#respond(taken)',
     ],
   ],
   'tables, rule 6: a later attempt gets the receipt': [[executor, 'receipt.find()', 'undefined']],

@@ -260,7 +260,7 @@ export const rules: readonly Rule[] = [
     'send a read whole if too many are half fetched',
     'path !== undefined &&',
     'false &&',
-    ['store/test/node/rpc/sized-reads.test.ts', 'displaces none'],
+    ['store/test/node/rpc/sized-reads.slow.test.ts', 'displaces none'],
   ),
   turns('yield after some bytes', 'return this.#bytes < this.limits.bytesPerTurn', 'return true'),
   turns(
