@@ -181,8 +181,11 @@ for (const [title, mode] of Object.entries(modes)) {
 
   t.test(`a broker ${title} keeps that order without the application's publishers`, async (t) => {
     // Only a publisher that the broker does not own can leave the partition table behind.
-    const omitted = ['  own publisher', ...(title === 'of a shard server' ? [] : ['roles of the broker'])]
-    const expected = mode.calls.filter((name) => !omitted.includes(name))
+    const omitted = new Set([
+      '  own publisher',
+      ...(title === 'of a shard server' ? [] : ['roles of the broker']),
+    ])
+    const expected = mode.calls.filter((name) => !omitted.has(name))
     t.strictSame((await opened(t, mode, false)).firstCalls, expected)
   })
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { zstdCompressSync } from 'node:zlib'
 import { type Clock, type Offset, silentLogger } from '@quorate/base'
 import { type ArchiveSource, describeArchive, restoreStore, StoreError } from '@quorate/store'
-import { Archiver, engineOf, nodeOf, parseBaseName, type StoreNode } from '@quorate/store/internal'
+import { Archiver, engineOf, nodeOf, parseBaseName } from '@quorate/store/internal'
 import { ByteWriter } from '@quorate/store/internal-testing'
 import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions } from '../cluster/application.ts'
@@ -15,8 +15,6 @@ import { personalRowsOf } from './copies.ts'
 import type { ErasureModel } from './erasure-model.ts'
 import { everyRecord } from './ledger.ts'
 import type { StampMigration } from './stamps.ts'
-
-type Store = StoreNode<typeof everyRecord>
 
 /** The bucket at a time when it had every write. */
 interface Frozen {
