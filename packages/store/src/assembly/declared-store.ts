@@ -23,22 +23,19 @@ export class DeclaredStore<D extends Definition> implements Store<D>, Identified
   readonly failed: Promise<Error>
   readonly [identityKey]: StoreIdentity
   readonly #inner: Store<D>
-  readonly #node: () => Store<D>
 
-  /** @param node - the `StoreNode` whose image `inner` shows */
-  constructor(inner: Store<D> & Identified, node: () => Store<D> = () => inner) {
+  constructor(inner: Store<D> & Identified) {
     this.execute = inner.execute
     this.attempt = inner.attempt
-    this.consume = inner.consume.bind(inner)
+    this.consume = inner.consume
     this.consumers = inner.consumers
     this.failed = inner.failed
     this[identityKey] = inner[identityKey]
     this.#inner = inner
-    this.#node = node
   }
 
   get [nodeKey](): Store<D> {
-    return this.#node()
+    return this.#inner
   }
 
   get image(): Image<D> {
@@ -133,6 +130,6 @@ export class DeclaredStore<D extends Definition> implements Store<D>, Identified
  */
 export function identityOf(store: object): StoreIdentity | undefined {
   const identity = (store as Partial<Identified>)[identityKey]
-  assertInvariant(identity !== undefined || !(store instanceof DeclaredStore), 'a store has its identity')
+  assertInvariant(identity !== undefined || !(nodeKey in store), 'a store has its identity')
   return identity
 }

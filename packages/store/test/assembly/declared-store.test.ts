@@ -88,8 +88,11 @@ t.test('an observer that resets has the same members', async (t) => {
   const shared = { peers: { 1: 'one' }, transport: memoryNetwork().transport(), logger }
   await using voter = await openStore(definition, { ...shared, id: 1, path: t.testdir() })
   await using observer = await openStore(definition, { ...shared, onRestore: 'reset' })
-  t.strictSame(membersOf(observer), Object.keys(declared))
+  t.strictSame(Object.keys(observer).toSorted(), Object.keys(declared))
   t.equal(await identityOf(observer)!.assign(), identityOf(voter)!.current())
+  t.equal(await { ...observer }.barrier(), voter.offset, 'and its methods need no receiver')
+  Reflect.deleteProperty(observer, identityKey)
+  t.throws(() => identityOf(observer), { code: 'INVARIANT_BROKEN' })
 })
 
 t.test('a missing identity is an error, unless the object only stands in for a store', async (t) => {

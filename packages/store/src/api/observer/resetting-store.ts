@@ -1,7 +1,7 @@
 import type { ConsumerManagement } from '../../features/consumers/client/consumer.ts'
 import type { Commands } from '../../client/calls/commands-of.ts'
 import type { SubscribeOptions } from '../../client/events/event-streams.ts'
-import { DeclaredStore } from '../../assembly/declared-store.ts'
+import { nodeKey } from '../../assembly/declared-store.ts'
 import { type Identified, identityKey } from '../../assembly/store-identity.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Store } from '../../assembly/store.ts'
@@ -77,7 +77,7 @@ export function resettingStore<D extends Definition>(nodes: NodeSuccession<D>): 
     close: () => nodes.close(),
     [Symbol.asyncDispose]: () => nodes.close(),
   }
-  return new DeclaredStore(store, () => nodes.shown)
+  return Object.defineProperty(store, nodeKey, { get: () => nodes.shown })
 }
 
 /** A tree of async functions with the shape of `of(node)`. Each calls its counterpart on the newest node. */
