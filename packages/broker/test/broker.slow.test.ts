@@ -62,6 +62,24 @@ t.test(
   },
 )
 
+t.test('an idle broker outlasts a channel that has no image while it reconnects', async (t) => {
+  const { cluster, clock, ready } = await openCluster(t)
+  let isReconnecting = false
+  const store = new Proxy(cluster.seen, {
+    get(seen, name) {
+      if (isReconnecting && (name === 'image' || name === 'restoredAt')) throw new Error('reconnecting')
+      return Reflect.get(seen, name)
+    },
+  })
+  const broker = await ready({ store })
+  await clock.advance(10)
+  isReconnecting = true
+  await clock.advance(2_500)
+  isReconnecting = false
+  await clock.advance(5_000)
+  t.same([broker.state, broker.serving], ['running', true])
+})
+
 t.test('a process that was paused for longer than its session does not serve when it resumes', async (t) => {
   const { cluster, ready } = await openCluster(t)
   let sleptMs = 0

@@ -47,6 +47,7 @@ export interface Situation {
   readonly nowMs: number
   /** The lower of its own and the active controller's. */
   readonly sessionTimeoutMs: number
+  /** It matters only until the registration has asked to be unfenced. */
   readonly isFencedInImage: boolean
   /** Only publishers can be failing, which `broker.partitions` does not depend on. */
   readonly toleratesFailures: boolean
