@@ -131,8 +131,10 @@ t.test("a disk with a store's id is refused by empty controllers behind a channe
   const [own, empty] = [await begin(alone('own')), await begin(alone('empty'))]
   const disk = newDisk()
   await disk.serve(own)
+  const unknown = { ...refused, message: /unknown to the controllers/ }
+  await t.rejects(disk.serve(channelTo(empty)), unknown, 'also before its changes have been stamped')
   await disk.serve(channelTo(own))
-  await t.rejects(disk.serve(channelTo(empty)), { ...refused, message: /unknown to the controllers/ })
+  await t.rejects(disk.serve(channelTo(empty)), unknown)
   t.same([disk.resets, empty.image.brokers.get(11)], [2, undefined])
 })
 

@@ -37,9 +37,9 @@ export function checkOrigin(
     )
 }
 
-/** A first start can end between its label and its registration. */
-function mayHaveData({ stamps }: DiskLabel): boolean {
-  return stamps?.at(-1)!.count !== 0
+/** A first start can end between its label and its registration. A disk that has left its store for a channel is past that. */
+function mayHaveData({ stamps, storeId }: DiskLabel): boolean {
+  return storeId !== undefined || stamps?.at(-1)!.count !== 0
 }
 
 function knowsDisk(image: ControllerImage, { brokerId, directoryId, isCopy }: DiskLabel): boolean {
