@@ -8,6 +8,7 @@ import { parseTime } from '../../../src/api/transfer/parse-time.ts'
 import { command, event, exportEvents, importEvents, openStore, table } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
+import { inside } from '../../support/inside.ts'
 
 const permanent = { history: 'permanent' } as const
 const startMs = Date.UTC(2020, 0, 1)
@@ -94,7 +95,7 @@ t.test(
     const conflict = { code: 'STORE_IMPORT_CONFLICT' }
     await t.rejects(importEvents(store, streamOf(lines.slice(1))), conflict)
     await t.rejects(importEvents(store, streamOf(lines.slice(0, 5))), conflict)
-    const { commands } = store
+    const { commands } = inside(store)
     const call = commands.call.bind(commands)
     let calls = 0
     commands.call = (...args: Any[]) => {

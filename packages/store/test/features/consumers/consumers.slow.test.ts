@@ -15,6 +15,7 @@ import type { Any } from '../../../src/schema/definition/any.ts'
 import { bank } from '../../support/entity-bank.ts'
 import { centsOf, range } from '../../support/ledger.ts'
 import { captureWarnings } from '../../support/warnings.ts'
+import { inside } from '../../support/inside.ts'
 
 const permanent = { history: 'permanent' } as const
 const deposits = { types: ['Deposited'] }
@@ -121,7 +122,7 @@ t.test('a stalled handler loses the name, and its late command is fenced', async
 
 t.test('a command runs once, although its response is lost or its handler fails afterwards', async (t) => {
   const { node, withdrawn, codes } = await open(t, 4)
-  const { commands } = node
+  const { commands } = inside(node)
   const call = commands.call.bind(commands)
   let lost = 0
   commands.call = (name: string, ...rest: Any[]) =>

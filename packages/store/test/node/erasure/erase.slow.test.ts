@@ -262,7 +262,7 @@ t.test('a client erases on every node', async (t) => {
   for (const node of [nodes.node(1), nodes.node(2), nodes.node(3), observer]) {
     await node.barrier()
     t.same(await linesOf(node.events()), afterErasure)
-    t.equal(nodeOf(node, 'test').stateHash, nodes.node(3).stateHash)
+    t.equal(nodeOf(node, 'test').stateHash, nodeOf(nodes.node(3), 'test').stateHash)
   }
   t.equal((await view.reached(8)).notes.get('ann'), undefined)
 })
