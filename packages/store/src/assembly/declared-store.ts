@@ -27,7 +27,7 @@ export class DeclaredStore<D extends Definition> implements Store<D>, Identified
   constructor(inner: Store<D> & Identified) {
     this.execute = inner.execute
     this.attempt = inner.attempt
-    this.consume = inner.consume
+    this.consume = inner.consume.bind(inner)
     this.consumers = inner.consumers
     this.failed = inner.failed
     this[identityKey] = inner[identityKey]
