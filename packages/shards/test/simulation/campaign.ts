@@ -79,13 +79,15 @@ function inject(edits: readonly Edit[]): void {
 
 async function runSeeds(name: string, { simulate }: Layer): Promise<void> {
   const totals = new Map<string, number>()
-  for (let next = Number(seed); next < Number(seed) + Number(seeds); next++) {
-    const counts = await simulate(next).catch((error: unknown) => {
-      console.log(`seed ${next} of the ${name} fails: ${String(error)}`)
-      throw error
-    })
+  let next = Number(seed)
+  // A broken invariant can end the process without rejecting its seed.
+  const report = (error: unknown): void => console.log(`seed ${next} of the ${name} fails: ${String(error)}`)
+  process.on('uncaughtExceptionMonitor', report)
+  for (; next < Number(seed) + Number(seeds); next++) {
+    const counts = await simulate(next)
     for (const [what, count] of Object.entries(counts)) totals.set(what, (totals.get(what) ?? 0) + count)
   }
+  process.off('uncaughtExceptionMonitor', report)
   console.log(`${seeds} seeds of the ${name} from ${seed} pass`)
   for (const what of [...totals.keys()].toSorted())
     console.log(`${String(totals.get(what)).padStart(9)} ${what}`)
