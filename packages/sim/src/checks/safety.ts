@@ -59,6 +59,11 @@ export class SafetyChecker {
     return this.#leaders.size
   }
 
+  /** The node that was elected in `epoch`. */
+  leaderOf(epoch: Epoch): NodeId | undefined {
+    return this.#leaders.get(epoch)?.leaderId
+  }
+
   /** A process starts on `node`'s disk. */
   onStart(node: CheckedNode): void {
     const epochFloor = this.#memories.get(node.id)?.epochFloor ?? 0

@@ -1,4 +1,4 @@
-import type { Batch, Offset } from '@quorate/base'
+import type { Batch, Epoch, Offset } from '@quorate/base'
 import { isControlBatch } from '@quorate/raft'
 import type { RecordOf } from '@quorate/store'
 import { engineOf } from '@quorate/store/internal'
@@ -37,6 +37,8 @@ export interface CommittedChange {
   readonly offset: Offset
   /** The offset in the Raft log after its last batch. */
   readonly logEnd: Offset
+  /** Of the leader that wrote it. */
+  readonly epoch: Epoch
   /** The definitions that nodes announced with this change. */
   readonly announced: ReturnType<typeof readBatch>['announced']
 }
@@ -84,6 +86,6 @@ export class CommittedChanges {
     })
     this.#unfinished = []
     this.#count += all.length
-    this.#onChange({ records: all, bytes, offset, logEnd: this.#seenEnd, announced })
+    this.#onChange({ records: all, bytes, offset, logEnd: this.#seenEnd, epoch: batch.epoch, announced })
   }
 }

@@ -112,9 +112,10 @@ export class Rollout {
     return release !== 'newest' || offset >= this.#wideRowEnd
   }
 
-  /** A change is committed. @throws Violation if a member does not know one of its events */
-  onCommitted({ records, offset, announced, logEnd }: CommittedChange): void {
-    const before = new Map(this.#announced)
+  /** A change of the leader `writer` is committed. @throws Violation if another member does not know one of its events */
+  onCommitted({ records, offset, announced, logEnd }: CommittedChange, writer?: NodeId): void {
+    // The writer knows its own events, although its announcement can be from an earlier start.
+    const before = [...this.#announced].filter(([id]) => id !== writer)
     for (const { nodeId, outline } of announced) {
       // A migration withdraws the announcement of a node that has left.
       if (outline === '') this.#announced.delete(nodeId)
@@ -136,7 +137,7 @@ export class Rollout {
       if (since === 'older') continue
       // A change does not show which of its records were written before a node's announcement, and which after.
       const [behind] =
-        [...before].find(
+        before.find(
           ([id, was]) => !canRead(was, { since }) && !canRead(this.#announced.get(id) ?? 'newest', { since }),
         ) ?? []
       check(

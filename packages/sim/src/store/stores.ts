@@ -46,7 +46,7 @@ export function stores(options: ApplicationOptions, forced: ForcedStores = {}): 
   const archives = archivesOf(options, erasures, migration, forced.archive)
   const committed = new CommittedChanges(monitor.reach, (change) => {
     history.onRecords(change.records, change.offset)
-    rollout.onCommitted(change)
+    rollout.onCommitted(change, monitor.safety.leaderOf(change.epoch))
     model.onCommitted(change)
     erasures.onCommitted(change)
     entities.onCommitted(change)

@@ -11,6 +11,7 @@ const change = (...records: CommittedChange['records']): CommittedChange => ({
   bytes: new Uint8Array(),
   offset: 0,
   logEnd: 10,
+  epoch: 1,
   announced: [],
 })
 const says = (nodeId: number, release: Release): CommittedChange => {
@@ -88,3 +89,10 @@ t.test(
     }
   },
 )
+
+t.test('a leader may write its new events before it has announced its upgrade', async (t) => {
+  const { rollout } = setUp(() => true)
+  const written = change({ type: 'cleared', data: { key: 1 } })
+  t.doesNotThrow(() => rollout.onCommitted(written, 2))
+  t.throws(() => rollout.onCommitted(written, 1), { message: /definition of node 2 does not know/ })
+})
