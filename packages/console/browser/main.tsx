@@ -23,5 +23,5 @@ start<Pages>({
     log: ['log', Log],
     diff: ['log', Diff],
   },
-  subjectKeys: ['topic', 'partition', 'group'],
+  subjectKeys: ['topic', 'partition', 'group', 'from', 'to'],
 })

@@ -102,12 +102,24 @@ export interface RecordRow {
 export interface RecordsPage {
   readonly leader: number
   readonly startOffset: number
+  /** The records from here on wait for an open transaction. */
+  readonly stableOffset: number
   readonly endOffset: number
   /** Newest first. */
   readonly rows: readonly RecordRow[]
+  /** The `before` parameter of the page with older records. */
+  readonly older: number | null
 }
 
-export interface GroupRow {
+/** Both are null if an offset of the log is unknown. */
+export interface Lag {
+  /** The offsets after the committed ones. Null if none is committed. */
+  readonly lag: number | null
+  /** With all offsets of the partitions without a commit, where the consumers choose their start. */
+  readonly maxLag: number | null
+}
+
+export interface GroupRow extends Lag {
   readonly groupId: string
   /** The group's protocol: `consumer` is that of KIP-848. */
   readonly type: 'classic' | 'consumer'
@@ -115,16 +127,13 @@ export interface GroupRow {
   readonly coordinator: number
   readonly memberCount: number
   readonly topics: readonly string[]
-  /** Null if no offset is committed, or if the lag of a partition is unknown. */
-  readonly lag: number | null
 }
 
-export interface OffsetRow {
+export interface OffsetRow extends Lag {
   readonly topic: string
   readonly partition: number
   readonly committed: number | null
   readonly end: number | null
-  readonly lag: number | null
   readonly memberId: string | null
 }
 

@@ -10,7 +10,7 @@ t.test('the description of a large group fits the frame limit, and says that it 
   }))
   const describe = async (maxFrameBytes: number | undefined): Promise<DescribedGroup> => {
     const source = {
-      image: { clusterId: 'c', partitions: { rows: { has: () => true } } },
+      image: { clusterId: 'c', partitions: { rows: { has: () => true, of: () => [] } } },
       groups: { describe: async () => ({ state: 'Empty', members: [], offsets }) },
       maxFrameBytes,
     } as unknown as BrokerSource

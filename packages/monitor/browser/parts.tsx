@@ -17,14 +17,9 @@ export function duration(ms: number | undefined): string {
   return `${Math.round(ms / size)} ${unit}`
 }
 
-/** Shows the characters that reorder text as JSON escapes, as the commands do. U+202E would make 50 read 05. */
-function escaped(text: string): string {
-  return text.replaceAll(/[\u202A-\u202E\u2066-\u2069]/g, (char) => `\\u${char.charCodeAt(0).toString(16)}`)
-}
-
 /** Text that comes from the application or its users. */
 export function Plain({ text = '' }: { readonly text: string | undefined }) {
-  return <bdi>{escaped(text)}</bdi>
+  return <bdi>{text}</bdi>
 }
 
 /** The console changes nothing. It shows the commands that do. */
@@ -36,7 +31,7 @@ export function Actions({ actions }: { readonly actions: readonly Action[] }) {
       {actions.map(({ title, command }) => (
         <Fragment key={title}>
           <bdi class="muted">{title}</bdi>
-          <code>{escaped(command)}</code>
+          <code>{command}</code>
           {/* Browsers have a clipboard only over HTTPS and on loopback. A click selects the command anyway. */}
           {isSecureContext ? (
             <button

@@ -1,4 +1,6 @@
 import { Badge, Notice, number, Pager, Search, Stats, Table } from '../../../monitor/browser/shared/parts.tsx'
+import { lagText } from '../../src/lag.ts'
+import type { Lag } from '../../src/pages.ts'
 import type { PageProps } from '../parts.tsx'
 import { href } from '../../../monitor/browser/shared/route.ts'
 
@@ -43,9 +45,10 @@ export function Groups({ query, data }: PageProps<'groups'>) {
               ],
               ['Members', ({ memberCount }) => number(memberCount), 'number'],
               ['Coordinator', ({ coordinator }) => coordinator, 'number'],
-              ['Lag', ({ lag }) => <b>{number(lag)}</b>, 'number'],
+              ['Lag', (row) => <b>{lagOf(row)}</b>, 'number'],
             ]}
           />
+          <Bounds rows={data.rows} />
           <Pager
             name="groups"
             query={query}
@@ -69,7 +72,7 @@ export function Group({ query, data }: PageProps<'group'>) {
           <Warnings warnings={data.warnings} />
           <Stats
             items={[
-              ['Lag', number(data.lag)],
+              ['Lag', lagOf(data)],
               ['State', data.state],
               ['Type', data.type],
               ['Members', number(data.memberCount)],
@@ -92,9 +95,10 @@ export function Group({ query, data }: PageProps<'group'>) {
               ['Member', ({ memberId }) => memberId ?? '–', 'code wrap'],
               ['Committed offset', ({ committed }) => number(committed), 'number'],
               ['High watermark', ({ end }) => number(end), 'number'],
-              ['Lag', ({ lag }) => <b>{number(lag)}</b>, 'number'],
+              ['Lag', (row) => <b>{lagOf(row)}</b>, 'number'],
             ]}
           />
+          <Bounds rows={[data]} />
           <Pager
             name="group"
             query={query}
@@ -115,6 +119,20 @@ export function Group({ query, data }: PageProps<'group'>) {
         </>
       )}
     </>
+  )
+}
+
+function lagOf(lag: Lag): string {
+  return lagText(lag, number) ?? '–'
+}
+
+function Bounds({ rows }: { readonly rows: readonly Lag[] }) {
+  if (rows.every(({ lag, maxLag }) => (lag ?? 0) === (maxLag ?? 0))) return null
+  return (
+    <p class="muted">
+      A lag is a range while a partition has records and no committed offset, because the consumers choose
+      where to start.
+    </p>
   )
 }
 

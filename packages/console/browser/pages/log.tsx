@@ -1,5 +1,5 @@
 import type { DiffRow, LogRow } from '../../src/pages.ts'
-import { Badge, Notice, number, Pager, Table, time } from '../../../monitor/browser/shared/parts.tsx'
+import { Badge, Input, Notice, number, Pager, Table, time } from '../../../monitor/browser/shared/parts.tsx'
 import type { PageProps } from '../parts.tsx'
 import { href } from '../../../monitor/browser/shared/route.ts'
 
@@ -59,12 +59,12 @@ export function Diff({ query, data }: PageProps<'diff'>) {
         <a href={href('log')}>Metadata log</a> / Compare images{' '}
         <small>{data && `offsets ${data.start} to ${data.end} can be compared`}</small>
       </h1>
-      <form class="toolbar" key={`${from} ${to}`} onSubmit={compare}>
+      <form class="toolbar" onSubmit={compare}>
         <label>
-          From offset <input name="from" type="number" min={0} required defaultValue={from} />
+          From offset <Input name="from" type="number" min={0} required wanted={from} />
         </label>
         <label>
-          To offset <input name="to" type="number" min={0} required defaultValue={to} />
+          To offset <Input name="to" type="number" min={0} required wanted={to} />
         </label>
         <button type="submit">Compare</button>
         {data?.result && <span class="muted">Changed rows: {number(data.result.total)}</span>}

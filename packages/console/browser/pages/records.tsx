@@ -1,11 +1,10 @@
 import type { Preview, RecordRow } from '../../src/pages.ts'
-import { number, Stats, Table, time } from '../../../monitor/browser/shared/parts.tsx'
+import { Notice, number, Stats, Table, time } from '../../../monitor/browser/shared/parts.tsx'
 import type { PageProps } from '../parts.tsx'
 import { href } from '../../../monitor/browser/shared/route.ts'
 
 export function Records({ query, data }: PageProps<'records'>) {
   const { topic, partition, before } = query
-  const oldest = data?.rows.at(-1)?.offset ?? 0
   return (
     <>
       <h1>
@@ -24,21 +23,31 @@ export function Records({ query, data }: PageProps<'records'>) {
           <div class="toolbar">
             <a
               class="button"
-              href={href('records', { ...query, before: before === undefined ? data.endOffset : null })}
+              href={href('records', { ...query, before: before === undefined ? data.stableOffset : null })}
             >
               {before === undefined ? 'Pause' : 'Follow new records'}
             </a>
-            {oldest > data.startOffset && (
-              <a class="button" href={href('records', { ...query, before: oldest })}>
+            {data.older !== null && (
+              <a class="button" href={href('records', { ...query, before: data.older })}>
                 Older records
               </a>
             )}
           </div>
+          {data.stableOffset < data.endOffset && (
+            <Notice severity="neutral">
+              A transaction is open. The records from offset {data.stableOffset} on are shown when it has
+              ended.
+            </Notice>
+          )}
           <Table
             label="Records"
             rows={data.rows}
             keyOf={({ offset }) => offset}
-            empty="There are no records."
+            empty={
+              data.older === null
+                ? 'There are no committed records.'
+                : 'These offsets have no committed records.'
+            }
             columns={[
               ['Offset', ({ offset }) => offset, 'number narrow'],
               ['Time, UTC', ({ timestamp }) => time(timestamp), 'muted narrow'],

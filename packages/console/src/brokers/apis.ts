@@ -15,12 +15,14 @@ const preview = z
 function api<Request, Response>(
   key: number,
   name: string,
+  version: number,
   request: z.ZodType<Request>,
   response: z.ZodType<Response>,
 ): Api<Addressed<Request>, Response> {
   return defineApi({
     key,
     name,
+    minVersion: version,
     versions: [{ request: z.object({ clusterId: z.string(), body: request }), response }],
   })
 }
@@ -34,35 +36,42 @@ export interface Addressed<Request> {
 export const newestRecordsApi = api(
   1_040,
   'ConsoleNewestRecords',
+  1,
   z.object({ topicId: z.string(), partitionId: count, before: count }),
   z.object({
     startOffset: count,
+    stableOffset: count,
     endOffset: count,
-    rows: z.array(
-      z.object({
-        offset: count,
-        timestamp: z.number(),
-        key: preview,
-        value: preview,
-        headers: z.array(z.object({ key: z.string(), value: preview })).readonly(),
-        headerCount: count,
-      }),
-    ),
+    rows: z
+      .array(
+        z.object({
+          offset: count,
+          timestamp: z.number(),
+          key: preview,
+          value: preview,
+          headers: z.array(z.object({ key: z.string(), value: preview })).readonly(),
+          headerCount: count,
+        }),
+      )
+      .readonly(),
+    older: count.nullable(),
   }),
 )
 
-/** The high watermark of each partition; null if the broker is not its leader. */
+/** The log start offset and the high watermark of each partition; null if the broker is not its leader. */
 export const endOffsetsApi = api(
   1_041,
   'ConsoleEndOffsets',
+  1,
   z.object({ partitions: z.array(z.tuple([z.string(), count])).max(maxPartitionsInRequest) }),
-  z.array(count.nullable()),
+  z.array(z.tuple([count, count]).nullable()),
 )
 
 /** The first group ids after `after` that contain `search`. */
 export const listGroupsApi = api(
   1_042,
   'ConsoleListGroups',
+  0,
   z.object({ search: groupId, after: groupId.nullable() }),
   z.array(groupId).max(maxListedGroups),
 )
@@ -83,18 +92,13 @@ const describedGroup = z.object({
 export type DescribedGroup = z.output<typeof describedGroup>
 
 /** Those of the groups that the broker coordinates. */
-export const describeGroupsApi: Api<
-  Addressed<{ groupIds: string[]; maxPartitions: number }>,
-  DescribedGroup[]
-> = {
-  ...api(
-    1_043,
-    'ConsoleDescribeGroups',
-    z.object({ groupIds: z.array(groupId).max(100), maxPartitions: count.max(maxPartitionsInRequest) }),
-    z.array(describedGroup),
-  ),
-  minVersion: 1,
-}
+export const describeGroupsApi = api(
+  1_043,
+  'ConsoleDescribeGroups',
+  1,
+  z.object({ groupIds: z.array(groupId).max(100), maxPartitions: count.max(maxPartitionsInRequest) }),
+  z.array(describedGroup),
+)
 
 /** The permissions that `consoleHandlers` require, by API key: `clusterAction` on the cluster. */
 export const consoleNeeds: ReadonlyMap<number, NeedsOf> = new Map(

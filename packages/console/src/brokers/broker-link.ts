@@ -12,6 +12,11 @@ export type Connect = (address: { readonly host: string; readonly port: number }
 /** Short, so that a page with an unreachable broker still updates. */
 const timeoutMs = 2_000
 
+const causes: Readonly<Record<string, string>> = {
+  RPC_UNKNOWN_API: 'has no "kafka" section',
+  RPC_UNSUPPORTED_VERSION: 'runs another release than this node',
+}
+
 /** Sends requests to brokers, including the one on this node. It connects on first use. */
 export class BrokerLink {
   readonly #store: { readonly image: ControllerImage }
@@ -37,7 +42,7 @@ export class BrokerLink {
       const code = errorCode(cause)
       if (code === undefined || cause instanceof ConsoleError) throw cause
       // The broker's own message could name a resource that the viewer may not see.
-      const what = code === 'RPC_UNKNOWN_API' ? 'has no "kafka" section' : `is unavailable (${code})`
+      const what = causes[code] ?? `is unavailable (${code})`
       throw new ConsoleError('CONSOLE_UNAVAILABLE', `Broker ${brokerId} ${what}.`, { cause })
     }
   }

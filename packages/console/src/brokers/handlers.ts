@@ -50,7 +50,7 @@ export interface BrokerSource {
 
 const maxShownMembers = 200
 const maxIdLength = 300
-const latest = -1
+const [earliest, latest] = [-2, -1]
 
 /**
  * The RPC handlers with which a broker serves its records and groups to the consoles of all nodes. Pass them as `handlers` to
@@ -70,14 +70,18 @@ export function consoleHandlers(sourceOf: () => BrokerSource | undefined): Handl
     })
   return [
     serve(newestRecordsApi, async (request, { replicas, maxFrameBytes }) => {
-      const { rows, ...offsets } = await newestRecords(replicas, request)
-      return fitting(maxFrameBytes, (share) => ({ ...offsets, rows: rows.slice(0, share(rows.length)) }))
+      const page = await newestRecords(replicas, request)
+      return fitting(maxFrameBytes, (share) => {
+        const rows = page.rows.slice(0, share(page.rows.length))
+        return rows.length < page.rows.length ? { ...page, rows, older: rows.at(-1)!.offset } : page
+      })
     }),
     serve(endOffsetsApi, ({ partitions }, { replicas }) =>
       Promise.all(
-        partitions.map(async ([topicId, partitionId]) => {
-          const found = await replicas.listOffset({ topicId, partitionId, timestamp: latest })
-          return found.error === undefined ? found.offset : null
+        partitions.map(async ([topicId, partitionId]): Promise<[number, number] | null> => {
+          const start = await replicas.listOffset({ topicId, partitionId, timestamp: earliest })
+          const end = await replicas.listOffset({ topicId, partitionId, timestamp: latest })
+          return start.error === undefined && end.error === undefined ? [start.offset, end.offset] : null
         }),
       ),
     ),
@@ -128,7 +132,7 @@ function describe(
   const set = (
     topicId: string,
     partition: number,
-    fields: { committed: number } | { member: number },
+    fields?: { committed: number } | { member: number },
   ): void => {
     // Clients choose their assignments, and offsets outlive their topics.
     if (!image.partitions.rows.has([topicId, partition])) return
@@ -143,6 +147,12 @@ function describe(
     for (const { topic, partitions } of assignment) {
       const topicId = topicNamed(image, topic)?.topicId ?? ''
       for (const partition of partitions.slice(0, maxPartitions)) set(topicId, partition, { member })
+    }
+  // The partitions of a group without members are known only by their topics.
+  for (const topicId of new Set(Array.from(rows.values(), (row) => row.topicId)))
+    for (const { partitionId } of image.partitions.rows.of(topicId)) {
+      if (isPartial) break
+      set(topicId, partitionId)
     }
   return {
     type: group.type ?? 'classic',

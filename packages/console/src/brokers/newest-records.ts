@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer'
 import { afterOthers } from '@quorate/base/internal'
-import type { Fetched, PartitionId, PartitionResult, Replicas } from '@quorate/broker'
+import type { Fetched, ListOffsetRequest, PartitionId, PartitionResult, Replicas } from '@quorate/broker'
 import { KafkaProtocolError, readBatchHeader, RecordCursor } from '@quorate/kafka-protocol'
 import { RpcError } from '@quorate/transport'
-import type { Preview, RecordRow } from '../pages.ts'
+import type { Preview, RecordRow, RecordsPage } from '../pages.ts'
 
 const maxRecords = 25
 /** No further batch is read once the batches or their values add up to this. */
@@ -13,53 +13,82 @@ const previewBytes = 1_024
 const maxHeaders = 10
 const headerBytes = 128
 
-/** The newest committed records of a led partition before the offset `before`, newest first. @throws RpcError with Kafka's code */
+/** A batch, and whether a `read_committed` consumer gets its records. */
+interface ReadBatch {
+  readonly batch: Uint8Array
+  readonly isDelivered: boolean
+}
+
+/**
+ * The newest records that a `read_committed` consumer gets from a led partition before the offset `before`, newest first.
+ *
+ * @throws RpcError with Kafka's code
+ */
 export async function newestRecords(
   replicas: Pick<Replicas, 'fetch' | 'listOffset'>,
   { before, ...partition }: PartitionId & { readonly before: number },
-): Promise<{ startOffset: number; endOffset: number; rows: RecordRow[] }> {
-  const offsetAt = async (timestamp: number) =>
-    unwrap(await replicas.listOffset({ ...partition, timestamp })).offset
-  const [startOffset, endOffset] = [await offsetAt(-2), await offsetAt(-1)]
+): Promise<Omit<RecordsPage, 'leader'>> {
+  const upTo = 'last-stable-offset'
+  const offsetOf = async (request: Pick<ListOffsetRequest, 'timestamp' | 'upTo'>) =>
+    unwrap(await replicas.listOffset({ ...partition, ...request })).offset
+  const startOffset = await offsetOf({ timestamp: -2 })
+  const stableOffset = await offsetOf({ timestamp: -1, upTo })
+  const endOffset = await offsetOf({ timestamp: -1 })
   // A fetch always returns its first batch, whatever its size.
-  const batchAt = async (fetchOffset: number): Promise<Uint8Array | undefined> => {
+  const batchAt = async (fetchOffset: number): Promise<ReadBatch | undefined> => {
     const [result] = await replicas.fetch({
       partitions: [{ ...partition, fetchOffset, maxBytes: 1 }],
       maxBytes: 1,
+      upTo,
     })
-    return unwrap<Fetched>(result!).batches[0]
+    const {
+      batches: [batch],
+      abortedTransactions = [],
+    } = unwrap<Fetched>(result!)
+    if (batch === undefined) return undefined
+    const { isControl, isTransactional, producerId, baseOffset } = readBatchHeader(batch)
+    const isAborted = abortedTransactions.some(
+      (one) => one.producerId === producerId && one.firstOffset <= baseOffset,
+    )
+    return { batch, isDelivered: !isControl && !(isTransactional && isAborted) }
   }
   const rows: RecordRow[] = []
-  let end = Math.min(before, endOffset)
+  let end = Math.min(before, stableOffset)
   for (
     let [bytes, batches] = [0, 0];
-    rows.length < maxRecords && bytes < maxBytes && batches < maxBatches;
+    end > startOffset && rows.length < maxRecords && bytes < maxBytes && batches < maxBatches;
     batches++
   ) {
-    const batch = await lastBatchBefore(batchAt, startOffset, end)
-    if (batch === undefined) break
-    const { kept, valueBytes } = lastRecords(batch, startOffset, end, maxRecords - rows.length)
+    const found = await lastBatchBefore(batchAt, startOffset, end)
+    if (found === undefined) {
+      end = startOffset
+      break
+    }
+    const { batch, isDelivered } = found
+    const { kept, valueBytes } = isDelivered
+      ? lastRecords(batch, startOffset, end, maxRecords - rows.length)
+      : { kept: [], valueBytes: 0 }
     rows.push(...kept)
     bytes += Math.max(batch.length, valueBytes)
-    end = readBatchHeader(batch).baseOffset
+    end = rows.length === maxRecords ? rows.at(-1)!.offset : readBatchHeader(batch).baseOffset
     await afterOthers()
   }
-  return { startOffset, endOffset, rows }
+  return { startOffset, stableOffset, endOffset, rows, older: end > startOffset ? end : null }
 }
 
 /** A log is read forwards, and compaction leaves gaps. This steps back in growing strides, and then bisects. */
 async function lastBatchBefore(
-  batchAt: (offset: number) => Promise<Uint8Array | undefined>,
+  batchAt: (offset: number) => Promise<ReadBatch | undefined>,
   start: number,
   end: number,
-): Promise<Uint8Array | undefined> {
-  let found: Uint8Array | undefined
+): Promise<ReadBatch | undefined> {
+  let found: ReadBatch | undefined
   for (let [low, high, stride] = [start, end - 1, 1]; low <= high; stride *= 2) {
     const offset = found === undefined ? Math.max(low, high - stride + 1) : Math.floor((low + high) / 2)
-    const batch = await batchAt(offset)
-    const header = batch && readBatchHeader(batch)
+    const read = await batchAt(offset)
+    const header = read && readBatchHeader(read.batch)
     if (header === undefined || header.baseOffset >= end) high = offset - 1
-    else [found, low] = [batch, Math.max(offset, header.baseOffset + header.lastOffsetDelta) + 1]
+    else [found, low] = [read, Math.max(offset, header.baseOffset + header.lastOffsetDelta) + 1]
   }
   return found
 }

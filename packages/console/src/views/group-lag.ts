@@ -1,5 +1,6 @@
 import { type Viewer } from '@quorate/monitor/internal'
 import { type DescribedGroup, endOffsetsApi } from '../brokers/apis.ts'
+import { type LogRange, partitionLag, totalLag } from '../lag.ts'
 import type { GroupRow, OffsetRow } from '../pages.ts'
 import type { Sources } from './view.ts'
 import { onTopic } from '../permissions.ts'
@@ -39,15 +40,15 @@ export async function withLag(
     const rows = group.partitions
       .filter(({ topicId }) => names.has(topicId))
       .map(({ topicId, partition, committed, member }): OffsetRow => {
-        const end = ends.get(String([topicId, partition])) ?? null
-        // An offset that was committed beyond the end must not hide the lag of other partitions.
-        const lag = end === null || committed === null ? null : Math.max(0, end - committed)
+        const range = ends.get(String([topicId, partition])) ?? null
+        const { lag, maxLag } = partitionLag(committed, range)
         return {
           topic: names.get(topicId)!,
           partition,
           committed,
-          end,
+          end: range?.[1] ?? null,
           lag,
+          maxLag,
           memberId: members[member]?.memberId ?? null,
         }
       })
@@ -60,7 +61,7 @@ export async function withLag(
       coordinator,
       memberCount,
       topics,
-      lag: isPartial ? null : totalLag(rows),
+      ...totalLag(isPartial ? [] : rows),
     }
     return { summary, members, rows, isPartial }
   })
@@ -70,11 +71,11 @@ async function endOffsets(
   keys: readonly PartitionKey[],
   { store: { image }, brokers }: Sources,
   warnings: Set<string>,
-): Promise<ReadonlyMap<string, number | null | undefined>> {
+): Promise<ReadonlyMap<string, LogRange | null | undefined>> {
   const distinct = new Map(keys.map((key) => [String(key), key])).values()
   const byLeader = Map.groupBy(distinct, (key) => image.partitions.get(key)?.leader ?? -1)
   byLeader.delete(-1)
-  const ends = new Map<string, number | null | undefined>()
+  const ends = new Map<string, LogRange | null | undefined>()
   const ask = async (id: number, led: readonly PartitionKey[]): Promise<void> => {
     for (let from = 0; from < led.length; from += partitionsInRequest) {
       const partitions = led.slice(from, from + partitionsInRequest)
@@ -85,9 +86,4 @@ async function endOffsets(
   }
   await Promise.all(Array.from(byLeader, ([id, led]) => ask(id, led)))
   return ends
-}
-
-function totalLag(rows: readonly OffsetRow[]): number | null {
-  const lags = rows.filter(({ committed }) => committed !== null).map(({ lag }) => lag)
-  return lags.length === 0 || lags.includes(null) ? null : lags.reduce((sum: number, lag) => sum + lag!, 0)
 }

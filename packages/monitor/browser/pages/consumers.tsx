@@ -25,7 +25,7 @@ export function Consumers({ query, data }: PageProps<'consumers'>) {
             label="Consumers"
             rows={data.consumers}
             keyOf={({ name }) => name}
-            empty="No consumers."
+            empty={query['search'] === undefined ? 'No consumers.' : 'No consumer matches.'}
             columns={[
               [
                 'Consumer',

@@ -1,5 +1,5 @@
 import { Actions, type PageProps, Plain } from '../parts.tsx'
-import { Table, time } from '../shared/parts.tsx'
+import { Input, Table, time } from '../shared/parts.tsx'
 import { href } from '../shared/route.ts'
 
 export function Events({ query, data }: PageProps<'events'>) {
@@ -8,9 +8,9 @@ export function Events({ query, data }: PageProps<'events'>) {
   return (
     <>
       <h1>Events</h1>
-      <form class="toolbar" key={JSON.stringify([tag, type])} onSubmit={filter}>
-        <input name="tag" type="search" aria-label="Tag" placeholder="Tag ( / )" defaultValue={tag} />
-        <input name="type" type="search" aria-label="Type" placeholder="Type" defaultValue={type} />
+      <form class="toolbar" onSubmit={filter}>
+        <Input name="tag" type="search" aria-label="Tag" placeholder="Tag ( / )" wanted={tag} />
+        <Input name="type" type="search" aria-label="Type" placeholder="Type" wanted={type} />
         <button type="submit">Filter</button>
         {(until ?? newest) !== undefined && (
           <a class="button" href={href('events', { tag, type, until: until === undefined ? newest : null })}>

@@ -54,7 +54,11 @@ export function Rows({ query, data }: PageProps<'rows'>) {
             label="Rows"
             rows={data.rows.map((cells, at) => ({ cells, at }))}
             keyOf={({ at }) => at}
-            empty="No rows."
+            empty={
+              query['search'] === undefined
+                ? 'No rows.'
+                : 'No key has this first field. The search needs the whole field, and its case.'
+            }
             columns={data.fields.map((field, index) => [
               field,
               ({ cells }) => <Plain text={cells[index]} />,

@@ -1,5 +1,5 @@
-import type { ComponentChildren } from 'preact'
-import { useEffect, useRef } from 'preact/hooks'
+import type { ComponentChildren, InputHTMLAttributes } from 'preact'
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { href, type Query, type Route } from './route.ts'
 
 export interface PropsOf<Data> {
@@ -88,7 +88,7 @@ export function Table<Row>({ label, rows, keyOf, columns, empty }: TableProps<Ro
           {rows.map((row) => (
             <tr key={keyOf(row)}>
               {columns.map(([title, cell, style]) => (
-                <td key={title} class={style}>
+                <td key={title} class={style} data-title={title}>
                   {cell(row)}
                 </td>
               ))}
@@ -132,27 +132,42 @@ export function Pager({
   )
 }
 
-export function Search({ name, query, label }: Place & { readonly label: string }) {
+type InputProps = InputHTMLAttributes<HTMLInputElement> & {
+  /** The value in the page's address. */
+  readonly wanted: string | undefined
+  /** The text that the field has put into the address last. The user may have typed on since. */
+  readonly sent?: { current: string | undefined }
+}
+
+/** A field that follows the page's address, and keeps the focus while it does. */
+export function Input({ wanted = '', sent, ...attributes }: InputProps) {
   const input = useRef<HTMLInputElement>(null)
-  const timer = useRef(0)
-  const wanted = String(query['search'] ?? '')
-  useEffect(() => {
-    if (document.activeElement !== input.current) input.current!.value = wanted
+  useLayoutEffect(() => {
+    if (wanted !== sent?.current) input.current!.value = wanted
+    if (sent) sent.current = undefined
   }, [wanted])
+  return <input ref={input} {...attributes} />
+}
+
+export function Search({ name, query, label }: Place & { readonly label: string }) {
+  const timer = useRef(0)
+  const sent = useRef<string | undefined>(undefined)
   useEffect(() => () => clearTimeout(timer.current), [])
-  const search = () => {
+  const search = (text: string) => {
     clearTimeout(timer.current)
-    const address = href(name, { ...query, search: input.current!.value || null, after: null })
-    timer.current = window.setTimeout(() => location.replace(address), searchDelayMs)
+    timer.current = window.setTimeout(() => {
+      sent.current = text
+      location.replace(href(name, { ...query, search: text || null, after: null }))
+    }, searchDelayMs)
   }
   return (
-    <input
-      ref={input}
+    <Input
       type="search"
       aria-label={label}
       placeholder={`${label} ( / )`}
-      maxLength={249}
-      onInput={search}
+      wanted={query['search']?.toString()}
+      sent={sent}
+      onInput={({ currentTarget }) => search(currentTarget.value)}
     />
   )
 }

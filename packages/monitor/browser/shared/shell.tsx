@@ -1,6 +1,7 @@
 import { type FunctionComponent, render } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Notice, type PropsOf } from './parts.tsx'
+import { escapeAllText } from './plain-text.ts'
 import { href, useRoute } from './route.ts'
 import { useLive } from './use-live.ts'
 
@@ -19,6 +20,7 @@ type AnySite = Site<Record<string, unknown>>
 
 /** Shows a console in the page. */
 export function start<Pages>(site: Site<Pages>): void {
+  escapeAllText()
   addEventListener('keydown', (event) => onKey(event, site.sections))
   render(<Console {...(site as unknown as AnySite)} />, document.querySelector('#console')!)
 }
@@ -37,8 +39,11 @@ function Console({ sections, pages, subjectKeys }: AnySite) {
   useEffect(() => {
     document.title = `${sections.find(([one]) => one === section)?.[1] ?? 'Not found'} · Quorate`
     main.current?.focus({ preventScroll: true })
-    scrollTo(0, 0)
   }, [name])
+  const address = href(name, route.query)
+  useEffect(() => scrollTo(0, 0), [address])
+  const isStale =
+    live.isDisconnected || live.route === undefined || href(live.route.name, live.route.query) !== address
   return (
     <>
       <header>
@@ -70,12 +75,14 @@ function Console({ sections, pages, subjectKeys }: AnySite) {
         </span>
         <ThemeButton />
       </header>
-      <main ref={main} tabIndex={-1}>
-        {live.isDisconnected && (
+      {live.isDisconnected && (
+        <div class="pinned">
           <Notice severity="warning">
             This node is not responding, or your login has ended. The page is out of date. Retrying…
           </Notice>
-        )}
+        </div>
+      )}
+      <main ref={main} tabIndex={-1} aria-busy={isStale}>
         {Page ? <Page query={route.query} data={isCurrent ? live.data : undefined} /> : <h1>Not found</h1>}
         {error}
       </main>

@@ -8,6 +8,8 @@ export interface Live extends Update<unknown> {
   readonly isDisconnected: boolean
 }
 
+/** The listener refuses a request whose headers exceed 8 KiB. */
+const maxUrlLength = 6_000
 const retryMs = 1_500
 /** The node sends an event every second, or after a few if it is busy or a broker is slow. */
 const silenceMs = 9_000
@@ -17,6 +19,18 @@ export function useLive(route: Route): Live {
   const url = `api/${encodeURIComponent(route.name)}${queryString(route.query)}`
   const [live, setLive] = useState<Live>({ isDisconnected: false })
   useEffect(() => {
+    if (url.length > maxUrlLength) {
+      const error = {
+        code: 'CONSOLE_QUERY_INVALID',
+        message: 'This text is too long for the console. Use the command line.',
+      }
+      return setLive((old) => ({
+        ...(old.session && { session: old.session }),
+        error,
+        route,
+        isDisconnected: false,
+      }))
+    }
     let source: EventSource | undefined
     let timer: number | undefined
     const stop = () => {

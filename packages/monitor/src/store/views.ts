@@ -1,6 +1,12 @@
 import { errorCode } from '@quorate/base'
 import type { Asker, ConsumerInfo } from '@quorate/store'
-import { clusterProblems, inspectEvents, jsonOfEvent, type MonitoredStore } from '@quorate/store/internal'
+import {
+  clusterProblems,
+  inspectEvents,
+  jsonOfEvent,
+  type MonitoredStore,
+  printedKey,
+} from '@quorate/store/internal'
 import { z } from 'zod'
 import { joinAddress } from '../http/address.ts'
 import { ConsoleError } from '../web/errors.ts'
@@ -66,11 +72,7 @@ export const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]>
       table: text,
       projection: text.optional(),
       search: text.optional(),
-      after: z
-        .string()
-        .transform(parsedJson)
-        .pipe(z.array(z.union([z.string(), z.number()])))
-        .optional(),
+      after: printedKey.optional(),
     }),
     needs: () => [],
     async read({ table, projection, search, after }, sources, viewer) {
@@ -87,9 +89,19 @@ export const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]>
         ),
         next: next === undefined ? null : JSON.stringify(next),
         isPartial: hasMore && next === undefined,
-        actions: offered(store, [
-          action('Print these rows', 'store rows', { projection, key, bootstrap: store.address }, table),
-        ]),
+        actions: offered(
+          store,
+          rows.length === 0
+            ? []
+            : [
+                action(
+                  'Print these rows',
+                  'store rows',
+                  { projection, key, after: after && JSON.stringify(after), ...printing(rows.length, store) },
+                  table,
+                ),
+              ],
+        ),
       }
     },
   }),
@@ -116,18 +128,24 @@ export const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]>
         }
         all.push({ offset, timeMs: event.timeMs, type: event.type, tags, ...shown })
       }
+      const events = all.slice(0, pageSize)
+      const oldest = events.at(-1)
       return {
-        events: all.slice(0, pageSize),
+        events,
         older: all[pageSize]?.offset ?? null,
-        actions: offered(store, [
-          action('Print these events', 'events', {
-            tag,
-            type,
-            backwards: true,
-            limit: pageSize,
-            bootstrap: store.address,
-          }),
-        ]),
+        actions: offered(
+          store,
+          oldest === undefined
+            ? []
+            : [
+                action('Print these events', 'events', {
+                  tag,
+                  type,
+                  after: oldest.offset - 1,
+                  ...printing(events.length, store),
+                }),
+              ],
+        ),
       }
     },
   }),
@@ -138,7 +156,9 @@ export const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]>
       const { store } = sources
       if (store.isLoading())
         throw new ConsoleError('CONSOLE_UNAVAILABLE', 'This node has not loaded the store yet.')
-      const all = (await store.consumers()).filter(({ name }) => name.includes(search))
+      const all = (await store.consumers()).filter(({ name }) =>
+        name.toLowerCase().includes(search.toLowerCase()),
+      )
       let messagesLeft = seesData(sources, viewer) && store.isReady() ? maxMessages : 0
       const completed = (consumer: ConsumerInfo): ConsumerInfo | Promise<ConsumerInfo> =>
         consumer.failure !== undefined && messagesLeft-- > 0
@@ -176,6 +196,11 @@ export function storePages(sources: Sources): ConsolePages {
   }
 }
 
+/** The flags with which a command prints what a page shows. Like the page, it needs no leader. */
+function printing(limit: number, { address }: MonitoredStore) {
+  return { limit, 'allow-stale': true, bootstrap: address }
+}
+
 function seesData({ isLocal }: Sources, { principal }: Viewer): boolean {
   return principal !== undefined || isLocal
 }
@@ -196,14 +221,6 @@ function dataAsker(sources: Sources, viewer: Viewer): Asker | undefined {
 function preview(value: unknown): string {
   const json = JSON.stringify(value)
   return json.length > maxTextLength ? `${json.slice(0, maxTextLength)}…` : json
-}
-
-function parsedJson(json: string): unknown {
-  try {
-    return JSON.parse(json)
-  } catch {
-    return json
-  }
 }
 
 const consoleCodes: Readonly<Record<string, ConsoleError['code']>> = {

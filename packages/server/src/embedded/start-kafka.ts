@@ -25,7 +25,15 @@ const pollMs = 10
  * @throws TypeError for invalid options; TRANSPORT_ADDRESS_IN_USE; DIRECTORY_IN_USE and the other DIRECTORY codes; a RefusedError with
  *   Kafka's code for an invalid topic or config. Nothing is left running then
  */
-export async function startKafka(options: StartKafkaOptions = {}): Promise<KafkaCluster> {
+export function startKafka(options: StartKafkaOptions = {}): Promise<KafkaCluster> {
+  return startEmbedded(options, false)
+}
+
+/** {@link startKafka}. See `ClusterContext.servesCommands`. */
+export async function startEmbedded(
+  options: StartKafkaOptions,
+  servesCommands: boolean,
+): Promise<KafkaCluster> {
   const parsed = parseOptions(options)
   // Raft needs a directory even when the records are in memory.
   const root =
@@ -39,6 +47,7 @@ export async function startKafka(options: StartKafkaOptions = {}): Promise<Kafka
     clusterId,
     network: new ClusterNetwork(),
     faults: new Faults(),
+    servesCommands,
   })
   try {
     await cluster.start()

@@ -109,6 +109,17 @@ export async function untilSpare(
   }
 }
 
+/** The problems that keep a ready voter from counting. */
+const voterFaults: ReadonlySet<string> = new Set([
+  'STORE_CERTIFICATE_EXPIRED',
+  'STORE_CLUSTER_SPLIT',
+  'STORE_DISK_STALLED',
+  'STORE_EVENT_LOOP_BLOCKED',
+  'STORE_NODE_BEHIND',
+  'STORE_NODE_FLAPPING',
+  'STORE_VOTER_AWAY',
+])
+
 function obstacleIn({ nodes }: Survey): readonly [why: string, isFinal: boolean] {
   const { members, spareVoters } = bestStatus(nodes)
   const voters = members.filter(({ isVoter }) => isVoter)
@@ -124,7 +135,7 @@ function obstacleIn({ nodes }: Survey): readonly [why: string, isFinal: boolean]
       : voters.filter(({ ready }) => ready !== true).map(({ id }) => `node ${id}`)
   if (late.length > 0) return [`${late.join(' and ')} ${late.length > 1 ? 'are' : 'is'} not ready`, false]
   if (spareVoters === undefined) return ['--bootstrap names only one process', true]
-  const [first] = problemsIn(nodes)
+  const first = problemsIn(nodes).find(({ code }) => voterFaults.has(code))
   return [
     first?.message ?? 'the voters have not all been ready and in contact with each other for some seconds',
     false,

@@ -38,6 +38,11 @@ t.test('dev creates topics on first use, and --data retains them across a restar
   const admin = clientOf(second.brokers).admin()
   t.match(await admin.fetchTopicOffsets('orders'), [{ high: '3' }])
   await admin.disconnect()
+  const command = (...args: string[]) => run([...args, '--bootstrap', second.brokers[1]!])
+  t.match(await command('topics', 'create', 'invoices'), { code: 0, stdout: /^created invoices/ })
+  t.match(await command('describe', 'quorum'), { code: 0, stdout: /^ +0 +leader .* 127\.0\.0\.1:\d+ /m })
+  t.notMatch((await command('describe')).stdout, /node-\d|TRANSPORT_/)
+  t.match(await command('kept-logs', 'list'), { code: 0 })
   await second.running.kill()
 })
 
@@ -67,25 +72,34 @@ t.test('groups shows offsets, members and lag, with a login', async (t) => {
   const groups = (login: string, ...args: readonly string[]) =>
     run(['groups', ...args, '--command-config', `${directory}/${login}.yaml`, '--bootstrap', address])
   const address = kafka.bootstrapServers.join(',')
-  t.match((await groups('good')).stdout, /^billing +Stable +1 +3 +3 +classic$/m)
+  t.match((await groups('good')).stdout, /^billing +Stable +1 +3 +3 to 4 +classic$/m)
   t.match(
     (await groups('good', '--describe', '--group', 'billing')).stdout,
-    /^billing +orders +2 +- +1 +- +kafkajs/m,
+    /^billing +orders +2 +- +1 +0 to 1 +kafkajs/m,
   )
   await consumer.disconnect()
   const { stdout } = await groups('good', 'describe', 'billing', '--json')
   const [group] = commandOutputs['groups describe'].parse(JSON.parse(stdout))
-  t.match(group, { state: 'Empty', lag: 3 })
+  t.match(group, { state: 'Empty', lag: 3, maxLag: 4 })
   t.strictSame(group?.partitions, [
-    { topic: 'orders', partition: 0, committedOffset: 1, endOffset: 3, lag: 2, memberId: null },
-    { topic: 'orders', partition: 1, committedOffset: 1, endOffset: 2, lag: 1, memberId: null },
+    { topic: 'orders', partition: 0, committedOffset: 1, endOffset: 3, lag: 2, maxLag: 2, memberId: null },
+    { topic: 'orders', partition: 1, committedOffset: 1, endOffset: 2, lag: 1, maxLag: 1, memberId: null },
+    {
+      topic: 'orders',
+      partition: 2,
+      committedOffset: null,
+      endOffset: 1,
+      lag: null,
+      maxLag: 1,
+      memberId: null,
+    },
   ])
   t.match(await groups('good', 'describe', 'biling'), { code: 1, stderr: /^error GROUP_ID_NOT_FOUND/ })
   t.match(await groups('bad'), { code: 1, stderr: /^error SASL_AUTHENTICATION_FAILED/ })
   await kafka.stop(1)
   t.match(
     (await groups('good')).stdout,
-    /^billing +Empty +0 +2 +3 +classic$/m,
+    /^billing +Empty +0 +3 +3 to 4 +classic$/m,
     'skips a stopped bootstrap broker',
   )
   await kafka.close()

@@ -1,24 +1,16 @@
-import { existsSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
 import { eventually } from '@quorate/testkit'
-import { chromium } from 'playwright-core'
 import t from 'tap'
+import { fitsEveryWidth, launchBrowser } from './browser.ts'
 import { everything, password, securedCluster } from './secured-cluster.ts'
 import { skipWithout } from './support.ts'
 
 const skip = skipWithout('chromium')
 const markup = '<img src=x onerror=alert(1)><b id=injected>'
-/** Set CONSOLE_SCREENSHOTS to a directory to get an image of every page. */
-const screenshots = process.env['CONSOLE_SCREENSHOTS']
 
 t.test('Chromium shows every page of a live cluster', { skip }, async (t) => {
   const layout = { 1: 'process', 2: ['controller'], 3: ['controller', 'broker'], 4: ['broker'] } as const
-  const executablePath = (process.env['PATH'] ?? '')
-    .split(delimiter)
-    .map((folder) => join(folder, 'chromium'))
-    .find((file) => existsSync(file))!
   await using cluster = await securedCluster(t.testdir({}), layout)
-  await using browser = await chromium.launch({ executablePath })
+  await using browser = await launchBrowser()
   const { store, kafka } = cluster
   const createTopics = (names: readonly string[], numPartitions: number) =>
     store.execute.createTopics({
@@ -70,7 +62,7 @@ t.test('Chromium shows every page of a live cluster', { skip }, async (t) => {
   const shows = async (name: string, ...rows: readonly (RegExp | string)[]) => {
     for (const text of rows) await row(text).waitFor()
     t.equal(await page.locator('#injected, main img').count(), 0, `${name}: markup stays text`)
-    if (screenshots !== undefined) await page.screenshot({ path: join(screenshots, `${name}.png`) })
+    await fitsEveryWidth(t, page, name)
   }
 
   await page.getByText('No problems.').waitFor()

@@ -25,6 +25,20 @@ const outages: readonly StoreProblemCode[] = [
 /** What stops all work of a node. */
 const halts: readonly StoreProblemCode[] = [...outages, 'STORE_NODE_BEHIND']
 
+const unready: ReadonlySet<StoreProblemCode> = new Set([
+  ...halts,
+  'STORE_CLUSTER_SPLIT',
+  'STORE_FAILED',
+  'STORE_INDEX_FAILED',
+  'STORE_INDEX_PENDING',
+  'STORE_NOT_A_VOTER',
+])
+
+/** Whether a node with this problem cannot serve requests. */
+export function endsService({ code, details }: StoreProblem): boolean {
+  return unready.has(code) || (code === 'STORE_UPGRADE_PENDING' && details['reason'] === 'older-release')
+}
+
 /** Gives each problem of `own` the problem that it follows from, if one of these nodes lists such a problem. */
 export function withCauses(own: Report, others: readonly Report[]): StoreProblem[] {
   return own.problems.map((problem) => {

@@ -9,6 +9,18 @@ export const maxRows = 1_000
 const version = z.literal(1)
 const keyParts = z.array(z.union([z.string(), z.number()])).max(64)
 
+/** The `next` of a page of rows, from its JSON text. */
+export const printedKey = z.string().transform(parsedJson).pipe(keyParts.min(1))
+
+/** The value of a JSON text, or undefined for any other text. */
+export function parsedJson(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
 const request = z.discriminatedUnion('kind', [
   z.object({ version, kind: z.literal('tables') }),
   z.object({

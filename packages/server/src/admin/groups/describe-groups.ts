@@ -1,4 +1,5 @@
 import { errorCode, sleep, systemClock } from '@quorate/base'
+import { type LogRange, partitionLag, totalLag } from '@quorate/console/internal'
 import {
   FindCoordinator,
   ListGroups,
@@ -14,6 +15,10 @@ import { accepted, describeMembers } from './describe-members.ts'
 import type { Group } from './output.ts'
 
 type Partition = Group['partitions'][number]
+type Row = Pick<Partition, 'committedOffset' | 'memberId' | 'partition' | 'topic'>
+/** A group as its coordinator knows it. */
+type Described = Omit<Group, 'lag' | 'maxLag' | 'partitions'> & { readonly partitions: readonly Row[] }
+type Ranges = ReadonlyMap<string, ReadonlyMap<number, LogRange | null>>
 
 interface Cluster {
   readonly brokers: KafkaBrokers
@@ -28,7 +33,7 @@ const coordinatorMoving = new Set([
 ])
 const attempts = 20
 const retryMs = 250
-const latestTimestamp = -1
+const [earliestTimestamp, latestTimestamp] = [-2, -1]
 
 /**
  * Describes the groups `groupIds`, or all groups, with their lag. Retries for 5 s while a coordinator moves.
@@ -43,7 +48,7 @@ export async function describeGroups(
   for (let attempt = 1; ; attempt++) {
     const cluster = { brokers, ...(await brokers.discover(bootstrap)) }
     try {
-      const groups: Group[] = []
+      const groups: Described[] = []
       for (const groupId of new Set(groupIds ?? (await listGroups(cluster)))) {
         try {
           groups.push(await describeGroup(cluster, groupId))
@@ -53,8 +58,8 @@ export async function describeGroups(
         }
       }
       const topics = new Set(groups.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)))
-      const ends = await endOffsets(cluster, topics)
-      return groups.map((group) => withLag(group, ends))
+      const ranges = await logRanges(cluster, topics)
+      return groups.map((group) => withLag(group, ranges))
     } catch (error) {
       if (attempt === attempts || !coordinatorMoving.has(errorCode(error) ?? '')) throw error
       await sleep(systemClock, retryMs)
@@ -72,7 +77,7 @@ async function listGroups({ brokers, addresses }: Cluster): Promise<string[]> {
   return groupIds.toSorted()
 }
 
-async function describeGroup({ brokers, first }: Cluster, groupId: string): Promise<Group> {
+async function describeGroup({ brokers, first }: Cluster, groupId: string): Promise<Described> {
   const found = accepted(
     groupId,
     (await first.request(FindCoordinator, { coordinatorKeys: [groupId] })).coordinators,
@@ -81,11 +86,9 @@ async function describeGroup({ brokers, first }: Cluster, groupId: string): Prom
   const { type, state, members } = await describeMembers(coordinator, groupId)
   const offsets = await coordinator.request(OffsetFetch, { groups: [{ groupId, topics: null }] })
 
-  const rows = new Map<string, Partition>()
-  const rowOf = (topic: string, partition: number): Partition => {
-    const unknown = { committedOffset: null, endOffset: null, lag: null, memberId: null }
-    return rows.getOrInsertComputed(keyOf(topic, partition), () => ({ topic, partition, ...unknown }))
-  }
+  const rows = new Map<string, Row>()
+  const rowOf = (topic: string, partition: number): Row =>
+    rows.getOrInsert(keyOf(topic, partition), emptyRow(topic, partition))
   for (const { name, partitions } of accepted(groupId, offsets.groups).topics)
     for (const { partitionIndex, committedOffset } of partitions)
       if (committedOffset >= 0) rowOf(name, partitionIndex).committedOffset = committedOffset
@@ -97,52 +100,66 @@ async function describeGroup({ brokers, first }: Cluster, groupId: string): Prom
     type,
     state,
     coordinator: found.nodeId,
-    lag: null,
     members: members.map(({ memberId, clientId, host }) => ({ memberId, clientId, host })),
-    partitions: [...rows.values()].toSorted((a, b) =>
-      a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
-    ),
+    partitions: [...rows.values()],
   }
 }
 
-/** The high watermarks of the partitions whose leader is available. */
-async function endOffsets(
+/** The offsets in each partition of the topics, by topic and partition; null if its leader is unavailable. */
+async function logRanges(
   { brokers, first, addresses }: Cluster,
   names: ReadonlySet<string>,
-): Promise<ReadonlyMap<string, number>> {
+): Promise<Ranges> {
   const request = { topics: Array.from(names, (name) => ({ name })), allowAutoTopicCreation: false }
   const metadata = await first.request(Metadata, request)
-  const ends = new Map<string, number>()
-  for (const [id, address] of addresses) {
-    const topics = metadata.topics
-      .map(({ name, partitions }) => ({
-        name: name ?? '',
-        partitions: partitions
-          .filter(({ leaderId }) => leaderId === id)
-          .map(({ partitionIndex }) => ({ partitionIndex, timestamp: latestTimestamp })),
-      }))
-      .filter(({ partitions }) => partitions.length > 0)
-    if (topics.length === 0) continue
-    const response = await brokers.at(address).request(ListOffsets, { replicaId: -1, topics })
-    for (const { name, partitions } of response.topics)
-      for (const partition of partitions)
-        if (partition.errorCode === 0) ends.set(keyOf(name, partition.partitionIndex), partition.offset)
+  const offsetsAt = async (timestamp: number): Promise<ReadonlyMap<string, number>> => {
+    const offsets = new Map<string, number>()
+    for (const [id, address] of addresses) {
+      const topics = metadata.topics
+        .map(({ name, partitions }) => ({
+          name: name ?? '',
+          partitions: partitions
+            .filter(({ leaderId }) => leaderId === id)
+            .map(({ partitionIndex }) => ({ partitionIndex, timestamp })),
+        }))
+        .filter(({ partitions }) => partitions.length > 0)
+      if (topics.length === 0) continue
+      const response = await brokers.at(address).request(ListOffsets, { replicaId: -1, topics })
+      for (const { name, partitions } of response.topics)
+        for (const partition of partitions)
+          if (partition.errorCode === 0) offsets.set(keyOf(name, partition.partitionIndex), partition.offset)
+    }
+    return offsets
   }
-  return ends
+  const [starts, ends] = [await offsetsAt(earliestTimestamp), await offsetsAt(latestTimestamp)]
+  const rangeOf = (key: string): LogRange | null =>
+    starts.has(key) && ends.has(key) ? [starts.get(key)!, ends.get(key)!] : null
+  return new Map(
+    metadata.topics.map(({ name, partitions }) => [
+      name ?? '',
+      new Map(
+        partitions.map(({ partitionIndex }) => [partitionIndex, rangeOf(keyOf(name ?? '', partitionIndex))]),
+      ),
+    ]),
+  )
 }
 
-function withLag(group: Group, ends: ReadonlyMap<string, number>): Group {
-  const partitions = group.partitions.map((row) => {
-    const endOffset = ends.get(keyOf(row.topic, row.partition)) ?? null
-    const { committedOffset } = row
-    const lag = endOffset === null || committedOffset === null ? null : endOffset - committedOffset
-    return { ...row, endOffset, lag }
-  })
-  const lags = partitions.filter(({ committedOffset }) => committedOffset !== null).map(({ lag }) => lag)
-  const isKnown = lags.length > 0 && !lags.includes(null)
-  // An offset that was committed beyond the end must not hide the lag of other partitions.
-  const lag = isKnown ? lags.reduce((sum: number, one) => sum + Math.max(0, one ?? 0), 0) : null
-  return { ...group, lag, partitions }
+function withLag(group: Described, ranges: Ranges): Group {
+  const rows = new Map(group.partitions.map((row) => [keyOf(row.topic, row.partition), row]))
+  // The partitions of a group without members are known only by their topics.
+  for (const topic of new Set(group.partitions.map((row) => row.topic)))
+    for (const [partition, range] of ranges.get(topic) ?? [])
+      if (partitionLag(null, range).maxLag !== 0)
+        rows.getOrInsert(keyOf(topic, partition), emptyRow(topic, partition))
+  const partitions = Array.from(rows.values(), ({ memberId, ...row }): Partition => {
+    const range = ranges.get(row.topic)?.get(row.partition) ?? null
+    return { ...row, endOffset: range?.[1] ?? null, ...partitionLag(row.committedOffset, range), memberId }
+  }).toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+  return { ...group, ...totalLag(partitions), partitions }
+}
+
+function emptyRow(topic: string, partition: number): Row {
+  return { topic, partition, committedOffset: null, memberId: null }
 }
 
 function keyOf(topic: string, partition: number): string {

@@ -1,3 +1,4 @@
+import { lagText } from '@quorate/console/internal'
 import { z } from 'zod'
 import { renderTable } from '../../render/table.ts'
 
@@ -9,6 +10,8 @@ const partition = z.object({
   /** The high watermark. Null if the leader is unavailable. */
   endOffset: z.int().nullable(),
   lag: z.int().nullable(),
+  /** Equal to `lag`. Without a committed offset, the number of offsets in the log. */
+  maxLag: z.int().nullable(),
   memberId: z.string().nullable(),
 })
 
@@ -20,6 +23,8 @@ const group = z.object({
   coordinator: z.int(),
   /** The sum over the partitions with a committed offset. Null if there is none, or if an end offset is unknown. */
   lag: z.int().nullable(),
+  /** The sum over all partitions, so it exceeds `lag` if one has records and no committed offset. */
+  maxLag: z.int().nullable(),
   members: z.array(z.object({ memberId: z.string(), clientId: z.string(), host: z.string() })),
   partitions: z.array(partition),
 })
@@ -46,7 +51,7 @@ export function groupsView(groups: readonly Group[]): string {
       one.state,
       one.members.length,
       one.partitions.length,
-      one.lag ?? '-',
+      lagText(one) ?? '-',
       one.type,
     ]),
   )
@@ -59,9 +64,15 @@ export function groupPartitionsView(groups: readonly Group[]): string {
     [{ title: 'group' }, { title: 'topic' }, ...numbers, { title: 'member' }],
     groups.flatMap(({ groupId, partitions }) =>
       partitions.map((one) =>
-        [groupId, one.topic, one.partition, one.committedOffset, one.endOffset, one.lag, one.memberId].map(
-          (cell) => cell ?? '-',
-        ),
+        [
+          groupId,
+          one.topic,
+          one.partition,
+          one.committedOffset,
+          one.endOffset,
+          lagText(one),
+          one.memberId,
+        ].map((cell) => cell ?? '-'),
       ),
     ),
   )

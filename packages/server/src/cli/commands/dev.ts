@@ -47,7 +47,10 @@ async function runCluster(options: DevOptions, terminal: Terminal): Promise<void
     terminal.print(
       `The console is at http://127.0.0.1:${options.httpPort}/, and the controller's metrics at http://127.0.0.1:${options.httpPort}/metrics. Brokers use the following ports.`,
     )
-  terminal.print('Topics are created on first use. Press Ctrl-C to stop.')
+  terminal.print(
+    `Commands take the same address: quorate topics create orders --bootstrap ${bootstrapServers[0]}`,
+  )
+  terminal.print('Topics are also created on first use. Press Ctrl-C to stop.')
   terminal.announce({ type: 'ready', nodeId: 1, address: bootstrapServers[0]! })
   await aborted(terminal.signal)
 }
@@ -59,20 +62,23 @@ async function startCluster(
   if (port + (brokers ?? 1) - 1 > 65_535)
     throw new ServerError('USAGE', `${brokers} brokers do not fit from port ${port}`, 'Use a lower --port')
   if (data?.trim() === '') throw new ServerError('USAGE', '--data is empty', 'Pass a directory')
-  const { startKafka } = await import('../../embedded/start-kafka.ts')
+  const { startEmbedded } = await import('../../embedded/start-kafka.ts')
   const { nodeLogger } = await import('../../node/logger.ts')
   const logger = nodeLogger(
     { logLevel: 'warn' },
     { interactive: terminal.interactive, write: (line) => terminal.writeLog(line) },
   )
   try {
-    return await startKafka({
-      port,
-      logger,
-      ...(httpPort !== undefined && { httpPort }),
-      ...(brokers !== undefined && { brokers }),
-      ...(data !== undefined && { directory: data }),
-    })
+    return await startEmbedded(
+      {
+        port,
+        logger,
+        ...(httpPort !== undefined && { httpPort }),
+        ...(brokers !== undefined && { brokers }),
+        ...(data !== undefined && { directory: data }),
+      },
+      true,
+    )
   } catch (cause) {
     if (!isInstance(cause, TypeError) || !cause.message.startsWith('startKafka: ')) throw cause
     const what = cause.message.replace('startKafka: ', '').replace('`brokers`', '--brokers')

@@ -23,6 +23,7 @@ interface EventsCommand {
   readonly limit?: number
   readonly backwards?: true
   readonly follow?: true
+  readonly allowStale?: true
   readonly json?: true
 }
 
@@ -41,6 +42,7 @@ export function addEventsCommand(program: Command, terminal: Terminal): void {
     .option('--limit <count>', 'the most events to print', offset)
     .option('--backwards', 'print the newest first')
     .addOption(new Option('--follow', 'wait for new events').conflicts(['path', 'backwards']))
+    .option('--allow-stale', 'read what the node has, which needs no leader')
     .option('--json', 'print JSON Lines, as exportEvents writes them')
     .action((options: EventsCommand) =>
       printEvents(options, terminal).catch(async (error: unknown) => {

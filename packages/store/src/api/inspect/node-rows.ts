@@ -1,6 +1,11 @@
 import { StoreError } from '../../errors.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
-import type { InspectionOf, RowsPage, TableDescription } from '../../protocol/inspection.ts'
+import {
+  type InspectionOf,
+  parsedJson,
+  type RowsPage,
+  type TableDescription,
+} from '../../protocol/inspection.ts'
 import type { AnyTable, Key, KeyPart } from '../../schema/definition/parts.ts'
 import type { Slot } from '../../schema/definition/plan.ts'
 import type { Ordered } from '../../schema/definition/tables.ts'
@@ -110,11 +115,12 @@ function* matching(
   }
 }
 
-/** `7` is a number or a text, so both are looked up. The result is in the order of keys. */
+/** A field is given as it is printed, in JSON, or as bare text. So `7` and `"a"` are two keys each, which come in their order. */
 function keysPrintedAs([text, ...rest]: readonly string[]): KeyPart[][] {
   if (text === undefined) return [[]]
-  const isNumber = Number.isFinite(Number(text)) && String(Number(text)) === text
-  return (isNumber ? [Number(text), text] : [text]).flatMap((part) =>
+  const value = parsedJson(text)
+  const isPrinted = typeof value === 'string' || (typeof value === 'number' && String(value) === text)
+  return (isPrinted ? [value, text].toSorted(compareKeys) : [text]).flatMap((part) =>
     keysPrintedAs(rest).map((others) => [part].concat(others)),
   )
 }

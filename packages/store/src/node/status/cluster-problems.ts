@@ -1,4 +1,4 @@
-import { machineFaults, withCauses } from '../../problems/causes.ts'
+import { endsService, machineFaults, withCauses } from '../../problems/causes.ts'
 import type { StoreProblem } from '../../problems/problem.ts'
 import type { StoreStatus } from '../../protocol/status.ts'
 
@@ -19,6 +19,18 @@ export function clusterProblems(statuses: readonly StoreStatus[]): NodeProblem[]
       reports.filter((other) => other !== own),
     ).map((problem) => Object.assign({ nodeId: own.nodeId }, problem))
   return reports.flatMap(explained).toSorted((one, other) => rankOf(one) - rankOf(other))
+}
+
+/** What keeps the node of `status` from serving: the first cause of such a problem, if it lists one. */
+export function outageOf(status: StoreStatus): NodeProblem | undefined {
+  const problems = clusterProblems([status])
+  const rootOf = (problem: NodeProblem): NodeProblem => {
+    const { cause } = problem
+    const earlier = problems.find(({ code, nodeId }) => code === cause?.code && nodeId === cause.nodeId)
+    return earlier === undefined ? problem : rootOf(earlier)
+  }
+  const own = problems.find((problem) => problem.nodeId === status.nodeId && endsService(problem))
+  return own && rootOf(own)
 }
 
 /** Lower for what an operator should read first. */

@@ -1,7 +1,7 @@
 import { errorCode, silentLogger } from '@quorate/base'
 import { raceSignal } from '@quorate/base/internal'
 import { type ClientOptions, connectStore, type StoreClient, StoreError } from '@quorate/store'
-import { clusterProblems } from '@quorate/store/internal'
+import { outageOf } from '@quorate/store/internal'
 import { parseBootstrap } from '../../../client/bootstrap.ts'
 import { readAccess } from '../../../client/cluster-access.ts'
 import type { ClusterCommandOptions } from '../../cluster-command.ts'
@@ -41,9 +41,9 @@ export async function diagnosed(error: unknown, client: Connection['client']): P
   try {
     const status = await client.status()
     const { nodeId, leaderId, ready } = status
-    const why =
-      clusterProblems([status])[0]?.message ??
-      (leaderId === undefined ? 'the store has no leader' : 'it is not ready')
+    const state = leaderId === undefined ? 'the store has no leader' : 'it is not ready'
+    const outage = outageOf(status)
+    const why = outage === undefined ? state : `${state}: ${outage.message}`
     return ready
       ? error
       : new StoreError(

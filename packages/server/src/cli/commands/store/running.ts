@@ -1,12 +1,14 @@
 import { sleep, systemClock } from '@quorate/base'
-import { maxRows, runningSource } from '@quorate/store/internal'
-import { type Command, Option } from 'commander'
+import { maxRows, printedKey, runningSource } from '@quorate/store/internal'
+import { type Command, InvalidArgumentError, Option } from 'commander'
 import { ServerError } from '../../../errors.ts'
 import { bestStatus, survey, untilSpare } from '../../../store/survey.ts'
 import { progressView, rowsView, surveyView, tablesView } from '../../../store/views.ts'
 import { clusterCommand, type ClusterCommandOptions, numberFrom, waitingAt } from '../../cluster-command.ts'
 import type { Terminal } from '../../terminal.ts'
 import { type Connection, show, withStore } from './connection.ts'
+
+type Key = (string | number)[]
 
 interface StatusCommand extends ClusterCommandOptions {
   readonly wait?: true
@@ -16,6 +18,7 @@ interface StatusCommand extends ClusterCommandOptions {
 interface RowsCommand extends ClusterCommandOptions {
   readonly projection?: string
   readonly key?: readonly string[]
+  readonly after?: Key
   readonly limit: number
   readonly allowStale?: true
 }
@@ -48,6 +51,7 @@ export function addRunningCommands(store: Command, terminal: Terminal): void {
       'only rows whose key starts with this field; repeat it for further fields',
       (value, earlier: readonly string[] | undefined) => [...(earlier ?? []), value],
     )
+    .option('--after <key>', 'only rows after this key, which is a JSON array of its fields', parseKey)
     .option('--limit <count>', 'the most rows to print', numberFrom(1), 100)
     .option('--allow-stale', 'read what the node has, which needs no leader')
     .action((table: string | undefined, options: RowsCommand) =>
@@ -69,15 +73,16 @@ async function printRows(
   const { projection, key = [], limit, allowStale = false } = command
   await using source = runningSource(options)
   if (table === undefined) {
-    if (key.length > 0) throw new ServerError('USAGE', '--key needs a table', 'Name the table')
+    if (key.length > 0 || command.after)
+      throw new ServerError('USAGE', '--key and --after need a table', 'Name the table')
     const tables = (await source.reads.tables()).filter(
       (each) => projection === undefined || each.projection === projection,
     )
     return show(terminal, command, tables, () => tablesView(tables))
   }
-  const read = (left: number, after?: (string | number)[]) =>
+  const read = (left: number, after: Key | undefined) =>
     source.reads.rows({ table, projection, key: [...key], after, limit: Math.min(left, maxRows), allowStale })
-  let page = await read(limit)
+  let page = await read(limit, command.after)
   const { offset, fields, rows } = page
   while (page.next !== undefined && rows.length < limit) {
     terminal.report?.(`read ${rows.length} rows`)
@@ -95,6 +100,12 @@ async function printRows(
         ? 'the table has more rows; raise --limit, or use --key'
         : 'the table has more rows, which have no order to page by; use --key',
     )
+}
+
+function parseKey(text: string): Key {
+  const key = printedKey.safeParse(text)
+  if (key.success) return key.data
+  throw new InvalidArgumentError('Expected a JSON array of strings and numbers, such as ["eu",7].')
 }
 
 async function purge(
