@@ -46,6 +46,11 @@ const cases: Record<string, [node: object, listeners: object[], refusal?: { mess
     [],
     isMisplaced,
   ],
+  'rowNeeds in authentication': [
+    { ...member, authentication: { ...passwords, rowNeeds: () => [] } },
+    [],
+    isMisplaced,
+  ],
   'identify in authorization': [
     { ...member, authorization: { ...authorization, ...certificates } },
     [],

@@ -61,7 +61,6 @@ export function nodeCommands<D extends Definition>(
     own: commandsOf(engine, caller, {
       watch: meter && ((call) => meter.called(call)),
       isFromNode: true,
-      logger,
       tracer,
     }),
     onBehalfOf: (asker) =>
@@ -70,8 +69,8 @@ export function nodeCommands<D extends Definition>(
         {
           call: (command, input, take, given) => caller.call(command, input, take, given, asker),
         },
-        { logger, tracer },
+        { tracer },
       ),
-    within: (transaction) => commandsOf(engine, transactions.of(transaction), { logger, tracer }),
+    within: (transaction) => commandsOf(engine, transactions.of(transaction), { tracer }),
   }
 }

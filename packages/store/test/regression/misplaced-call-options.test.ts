@@ -3,7 +3,6 @@ import t from 'tap'
 import { z } from 'zod'
 import { command, event, openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
-import { captureWarnings } from '../support/warnings.ts'
 
 const Deposited = event(1, { account: z.string() }, { tags: ({ account }) => [account] })
 const deposit = command({ Deposited }, Deposited.fields, (tx, input) => tx.Deposited(input))
@@ -31,27 +30,25 @@ t.test('a query in place of the options is refused, and nothing is written', asy
   t.equal(store.offset, 0)
 })
 
-t.test('any other ignored object gets one warning that names its keys', async (t) => {
-  const warnings = captureWarnings(t)
-  await using store = await open(t.testdir())
-  const ignored = [{ condition: {} }, { key: 'request-1' }, { expectedVersion: 1, meta: {} }]
-  for (const given of [...ignored, ...ignored, { key: 'request-2' }]) await store.execute.deposit(ann, given)
-  t.equal(store.offset, 7)
-  t.match(
-    warnings,
-    [/'condition'/, /'key'/, /'expectedVersion', 'meta'/].map((message) => ({
-      code: 'STORE_ARGUMENT_IGNORED',
-      message,
-    })),
-  )
-  t.equal(warnings.length, 3)
-})
+t.test(
+  'a misnamed option is refused, because the command would run without its condition or key',
+  async (t) => {
+    await using store = await open(t.testdir())
+    const { signal } = new AbortController()
+    for (const [given, message] of [
+      [{ condition: {} }, /no option 'condition'/],
+      [{ key: 'request-1' }, /no option 'key'/],
+      [{ metadata: {}, expectedVersion: 1 }, /no option 'expectedVersion'/],
+      [{ signal, key: 'request-1' }, /no option 'signal'/],
+    ])
+      await t.rejects(store.execute.deposit(ann, given), { code: 'STORE_INPUT_INVALID', message })
+    t.equal(store.offset, 0)
+  },
+)
 
-t.test('the arguments that streams and collections pass get no warning', async (t) => {
-  const warnings = captureWarnings(t)
+t.test('the arguments that streams and collections pass are ignored', async (t) => {
   await using store = await open(t.testdir())
   for (const given of [{ signal: new AbortController().signal }, {}, 0, [ann], ann, new Map()])
     await store.execute.deposit(ann, given)
   t.equal(store.offset, 6)
-  t.same(warnings, [])
 })

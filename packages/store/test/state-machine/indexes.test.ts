@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import { seededRandom } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
@@ -98,10 +97,15 @@ t.test('a unique index rejects a second row with the same values', async (t) => 
   t.equal(leader.replay(definition).hash, leader.state.hash)
 })
 
-t.test('an unknown table option gives a warning that names it', async (t) => {
-  const warned = once(process, 'warning')
-  outline({ r: table(1, { id: z.int() }, { key: 'id', indexes: ['id'] } as { key: 'id' }) })
-  t.match(await warned, [{ message: /^r: unknown table option 'indexes'/ }])
+t.test('an unknown or misplaced table option is refused, so that no rule is dropped', async (t) => {
+  for (const [options, message] of [
+    [{ uniqe: ['id'] }, /^r: a table has no option 'uniqe'/],
+    [{ rows: 'disk' }, /write `storage: 'disk'`/],
+  ] as const)
+    t.throws(() => outline({ r: table(1, { id: z.int() }, { key: 'id', ...options } as { key: 'id' }) }), {
+      code: 'STORE_DEFINITION_INVALID',
+      message,
+    })
 })
 
 t.test('a key or a unique index without an order is rejected', async (t) => {

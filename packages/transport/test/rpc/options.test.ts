@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import t from 'tap'
-import { defineApi, handle, rpcClient, serveRpc } from '../../src/index.ts'
+import { defineApi, handle, rpcClient, scramMechanism, serveRpc } from '../../src/index.ts'
 import { systemClock, systemRandom } from '@quorate/base'
 import type { Api, RpcServer, Transport } from '../../src/index.ts'
 
@@ -39,4 +39,9 @@ t.test('console is a logger', async (t) => {
 t.test('two APIs with one key, or one with the server’s own, are a TypeError that names both', async (t) => {
   await t.rejects(serve(api(5, 'one'), api(5, 'two')), { name: 'TypeError', message: /two and one.*5/ })
   await t.rejects(serve(api(18, 'mine')), { name: 'TypeError', message: /api-versions and mine.*18/ })
+})
+
+t.test('a mechanism refuses an option that it would ignore', async (t) => {
+  const misspelled = { mechanism: 'SCRAM-SHA-256', credentialOf: () => undefined, iterations: 4_096 } as const
+  t.throws(() => scramMechanism(misspelled), { name: 'TypeError', message: /unknown option 'iterations'/ })
 })

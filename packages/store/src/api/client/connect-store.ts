@@ -127,14 +127,14 @@ export function connectWithLimits<D extends Definition>(
       return connections.close()
     }))
   return {
-    ...commandsOf(engine, caller, { logger, tracer }),
+    ...commandsOf(engine, caller, { tracer }),
     consume: consumers.start,
     consumers: consumers.management,
     events: (query?: EventsOptions) => reader.events(query) as AsyncIterable<any>,
     subscribe: (query?: SubscribeOptions) => reader.subscribe(query) as AsyncIterable<any>,
     load: (entity: Entity<unknown, never>, key?: unknown) =>
       loadEntity({ plans: engine.entities, reader, ports }, entity, key),
-    read: commandsOf(engine, reads.reader, { logger, tracer }).execute,
+    read: commandsOf(engine, reads.reader, { tracer }).execute,
     changes: (chosen) => changes.read(chosen),
     purge: ({ signal } = {}) => awaitPurge(leader, pauses, signal),
     view: reads.view,

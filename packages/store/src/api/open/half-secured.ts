@@ -75,5 +75,10 @@ function inEffect(
     authorization,
     isAllowed: authorization?.isAllowed,
     commandNeeds: authorization?.commandNeeds,
+    consumerNeeds: authorization?.consumerNeeds,
+    eraseNeeds: authorization?.eraseNeeds,
+    eventNeeds: authorization?.eventNeeds,
+    removeNeeds: authorization?.removeNeeds,
+    rowNeeds: authorization?.rowNeeds,
   }
 }

@@ -1,4 +1,4 @@
-import { errorCode, silentLogger } from '@quorate/base'
+import { errorCode } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Store } from '../../assembly/store.ts'
@@ -153,9 +153,7 @@ class ImportWriter {
 
   #optionsOf(metadata: Uint8Array, after?: number): Call {
     const { condition } =
-      (after !== undefined &&
-        parseCall({ unchanged: { after } }, this.#node.engine.events, true, silentLogger)) ||
-      {}
+      (after !== undefined && parseCall({ unchanged: { after } }, this.#node.engine.events, true)) || {}
     return { isFromNode: true, condition, idempotencyKey: undefined, metadata }
   }
 

@@ -1,6 +1,5 @@
 import { inspect } from 'node:util'
 import { crc32 } from 'node:zlib'
-import { silentLogger } from '@quorate/base'
 import { isInstance, isPlainObject } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import { parseCall } from '../../protocol/history/call-options.ts'
@@ -102,9 +101,7 @@ export function eventOf({ number, text }: Line, engine: Engine<any>, nowMs: numb
       )
     const given = fromJson(json['metadata'] ?? {}, undefined)
     const isEmpty = isPlainObject(given) && Object.keys(given).length === 0
-    const metadata = isEmpty
-      ? new Uint8Array()
-      : parseCall({ metadata: given }, events, true, silentLogger)!.metadata
+    const metadata = isEmpty ? new Uint8Array() : parseCall({ metadata: given }, events, true)!.metadata
     return { timeMs: timeOf(json, nowMs), record, metadata }
   } catch (cause) {
     const hint = isInstance(cause, SyntaxError) ? '; expected one JSON object on each line' : ''

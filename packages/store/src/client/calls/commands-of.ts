@@ -1,4 +1,3 @@
-import type { Logger } from '@quorate/base'
 import { type Attempt, callsOf, type Execute } from '../../state-machine/commands/execute.ts'
 import { Refusal } from '../../state-machine/commands/refusal.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
@@ -19,7 +18,6 @@ export interface CommandsOptions {
   readonly watch?: ((call: Promise<unknown>) => Promise<unknown>) | undefined
   /** See `Call.isFromNode`. @default false */
   readonly isFromNode?: boolean
-  readonly logger: Logger
   readonly tracer: Pick<Tracer, 'command'>
 }
 
@@ -27,13 +25,13 @@ export interface CommandsOptions {
 export function commandsOf<D extends Definition>(
   engine: Engine<D>,
   caller: Pick<Caller, 'call'>,
-  { watch = (call) => call, isFromNode = false, logger, tracer }: CommandsOptions,
+  { watch = (call) => call, isFromNode = false, tracer }: CommandsOptions,
 ): Commands<D> {
   const calls = (take: (answer: Uint8Array) => unknown): object => {
     const call = (command: string, input: unknown, given: unknown): Promise<unknown> => {
       try {
         // `Set.prototype.forEach` passes each value twice.
-        const parsed = parseCall(given === input ? undefined : given, engine.events, isFromNode, logger)
+        const parsed = parseCall(given === input ? undefined : given, engine.events, isFromNode)
         const hasKey = parsed?.idempotencyKey !== undefined
         const encoded = engine.encodeInput(command, input, !hasKey)
         const options = hasKey ? withInputNames(parsed, engine.inputNames(command, encoded)) : parsed

@@ -1,5 +1,4 @@
 import { inspect } from 'node:util'
-import type { Logger } from '@quorate/base'
 import { isPlainObject } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
@@ -12,7 +11,6 @@ import { nameFault } from '../../schema/tags.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../../schema/bytes/varint.ts'
-import { isForeignArgument, isMisplacedQuery, warnOfIgnored } from '../foreign-argument.ts'
 import { type Erase, parseErase } from './erase-option.ts'
 import { parseQuery, type Query, readQuery, writeQuery } from './query.ts'
 import { readClaim, type TagClaim, writeClaim } from './tag-claim.ts'
@@ -93,14 +91,9 @@ const encodedSamples = new WeakMap<EventCatalog, Uint8Array>()
  * @returns undefined if it has no option. So does an argument that is not a plain object, such as the index that `map` passes
  * @throws STORE_INPUT_INVALID, STORE_QUERY_INVALID
  */
-export function parseCall(
-  given: unknown,
-  catalog: EventCatalog,
-  isFromNode: boolean,
-  logger: Logger,
-): Call | undefined {
+export function parseCall(given: unknown, catalog: EventCatalog, isFromNode: boolean): Call | undefined {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) return undefined
-  if (!hasOnlyOptions(given) && isIgnored(given, catalog, logger)) return undefined
+  assertOnlyOptions(given)
   const { unchanged, idempotencyKey, metadata, erase } = given as CallOptions
   if (
     unchanged === undefined &&
@@ -119,26 +112,13 @@ export function parseCall(
   )
 }
 
-function hasOnlyOptions(given: object): boolean {
-  for (const key in given) if (!optionKeys.includes(key)) return false
-  return true
-}
-
-/** Whether an argument with other keys than options is not meant for the command. @throws STORE_INPUT_INVALID */
-function isIgnored(given: object, catalog: EventCatalog, logger: Logger): boolean {
-  if (isMisplacedQuery(given))
-    throw invalid(
-      `a command has no option ${inspect(Object.keys(given)[0])}; put a condition under \`unchanged\``,
-    )
-  if (isForeignArgument(given, optionKeys)) {
-    warnOfIgnored(given, optionKeys, catalog, logger)
-    return true
-  }
-  const unknown = isPlainObject(given)
-    ? Object.keys(given).find((key) => !optionKeys.includes(key))
-    : undefined
-  if (unknown === undefined) return false
-  throw invalid(`a command has no option ${inspect(unknown)}; its options are ${optionKeys.join(', ')}`)
+/** An ignored key could be a misnamed condition or idempotency key. Only a stream's `{ signal }` is known to be none. */
+function assertOnlyOptions(given: object): void {
+  for (const key in given)
+    if (!optionKeys.includes(key) && isPlainObject(given) && Object.keys(given).join() !== 'signal')
+      throw invalid(
+        `a command has no option ${inspect(key, { maxStringLength: 64 })}; its options are ${optionKeys.join(', ')}, and a condition belongs under \`unchanged\``,
+      )
 }
 
 function parseCondition(unchanged: EventQuery, catalog: EventCatalog): Condition {

@@ -73,7 +73,7 @@ export interface Table<
   readonly migrations?: readonly Migration[]
   readonly rows: Own
   readonly storage?: 'memory' | 'disk' | undefined
-  /** Options that `table` does not know. Opening a store warns about them. */
+  /** Options that `table` does not know. Opening a store refuses them. */
   readonly unknownOptions?: readonly string[]
 }
 

@@ -6,6 +6,13 @@ import { indexKeyOf, type Layout } from '../image/row-indexes.ts'
 
 /** Checks the key and the indexes of a table against its fields. @throws ValueError */
 export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): Layout {
+  const [unknown] = table.unknownOptions ?? []
+  if (unknown !== undefined)
+    throw new ValueError(
+      `a table has no option '${unknown}'; its options are key, index, unique, covering, migrations, rows, storage and writes`,
+    )
+  if (table.rows !== undefined && typeof table.rows !== 'object')
+    throw new ValueError("`rows` must be a container; for a table on disk, write `storage: 'disk'`")
   const shapes = new Map(fields.fields.map((field) => [field.name, field.codec.shape]))
   const key = listOf(table.key)
   const unique = (table.unique ?? []).map(listOf)
@@ -23,7 +30,9 @@ export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): La
     if (isOrdered(shape)) continue
     const problem = 'only strings, numbers, bigints, booleans and dates can be indexed'
     if (unique.flat().includes(field)) throw inside(field, new ValueError(problem))
-    warn(`${name}.${field}: ${problem}; the index orders these rows by key`)
+    process.emitWarning(`${name}.${field}: ${problem}; the index orders these rows by key`, {
+      code: 'STORE_DEFINITION_INVALID',
+    })
   }
   if (!Array.isArray(table.covering ?? [])) throw new ValueError('`covering` must be a list of indexes')
   const covered = new Set(table.covering?.map(String))
@@ -38,10 +47,6 @@ export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): La
     throw new ValueError("`storage` must be 'memory' or 'disk'")
   if (table.rows !== undefined && table.storage === 'disk')
     throw new ValueError("a table with custom `rows` cannot have `storage: 'disk'`")
-  for (const option of table.unknownOptions ?? [])
-    warn(
-      `${name}: unknown table option '${option}' is ignored; the options are key, index, unique, covering, migrations, rows, storage and writes`,
-    )
   return {
     key: table.key,
     indexes,
@@ -67,8 +72,4 @@ function isOrdered(shape: Shape): boolean {
   const core = coreOf(shape)
   if (typeof core === 'string') return !['bytes', 'packed set', 'packed map', 'packed object'].includes(core)
   return 'one' in core || ('union' in core && core.union.every(isOrdered))
-}
-
-function warn(message: string): void {
-  process.emitWarning(message, { code: 'STORE_DEFINITION_INVALID' })
 }

@@ -1,4 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto'
+import { namesOf, onlyOptions } from '@quorate/base/internal'
 import type { LoginMechanism, LoginStep } from '../authentication.ts'
 import { combined, digest, isSame, keyed, type ScramCredential, type ScramMechanism } from './keys.ts'
 import { readAttributes, readBase64, ScramError, toBase64, unescapeName } from './messages.ts'
@@ -17,8 +18,16 @@ export interface ScramServerOptions {
   readonly makeNonce?: () => string
 }
 
-/** The server side of SCRAM (RFC 5802 and 7677). The principal is `User:` and the user name. */
+const optionNames = namesOf<ScramServerOptions>({
+  mechanism: true,
+  credentialOf: true,
+  unknownUserIterations: true,
+  makeNonce: true,
+})
+
+/** The server side of SCRAM (RFC 5802 and 7677). The principal is `User:` and the user name. @throws TypeError for an unknown option */
 export function scramMechanism(options: ScramServerOptions): LoginMechanism {
+  onlyOptions('scramMechanism', options, optionNames)
   const {
     mechanism,
     credentialOf,

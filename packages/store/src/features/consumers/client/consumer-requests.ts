@@ -79,8 +79,8 @@ export class HandlerCommands {
   }
 
   get commands(): Commands<any> {
-    const { engine, isFromNode, logger, tracer } = this.#ports
-    return (this.#commands ??= commandsOf(engine, { call: this.#call }, { isFromNode, logger, tracer }))
+    const { engine, isFromNode, tracer } = this.#ports
+    return (this.#commands ??= commandsOf(engine, { call: this.#call }, { isFromNode, tracer }))
   }
 
   /** @throws `outage`, the first time that it is called with one */
