@@ -1,10 +1,10 @@
 /**
  * The README's rows that no other benchmark has, each beside its peer. `--only` selects a group. `--seconds` scales the phases that last a fixed
- * time, and the sizes of `produce`. docs/performance/headline.md has the methods.
+ * time. docs/performance/headline.md has the methods.
  */
 import { appendsBesidePostgresql } from './event-store/emmett.ts'
 import { appendsBesideSqlite } from './event-store/orders/rows.ts'
-import { latencyRows, produceRows } from './headline/brokers.ts'
+import { latencyRows } from './headline/brokers.ts'
 import { failoverRows } from './headline/failover.ts'
 import { loadRows, memoryRows } from './headline/tables.ts'
 import type { Benchmark } from './table.ts'
@@ -15,7 +15,6 @@ const groups: Readonly<Record<string, Benchmark>> = {
   rows: loadRows,
   events: appendsBesideSqlite,
   postgresql: appendsBesidePostgresql,
-  produce: produceRows,
   latency: latencyRows,
 }
 
