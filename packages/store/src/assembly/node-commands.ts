@@ -38,7 +38,7 @@ export function nodeCommands<D extends Definition>(
   options: StoreNodeOptions<D>,
   parts: CommandParts,
 ): NodeCommands<D> {
-  const { engine, clock, logger, commandTimeoutMs: timeoutMs } = options
+  const { engine, clock, commandTimeoutMs: timeoutMs } = options
   const { history, replica, replicated, time, meter, tracer } = parts
   const transactions = new TransactionCallers({
     ...options,

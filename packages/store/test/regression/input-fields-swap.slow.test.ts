@@ -123,10 +123,7 @@ t.test('the names have the bytes of their fixtures', async (t) => {
   const engine = engineOf(definitionOf({ low: renamedFrom('min', min), all: z.array(z.object({ max })) }))
   const given = { low: 1, all: [{ max: 9 }] }
   const names = engine.inputNames('call', engine.encodeInput('call', given))
-  const options = withInputNames(
-    parseCall({ idempotencyKey: 'a' }, engine.events, false, silentLogger)!,
-    names,
-  )
+  const options = withInputNames(parseCall({ idempotencyKey: 'a' }, engine.events, false)!, names)
   const common = { term: 1, session: { id: 2, bornAt: 0 }, acknowledged: 0, command: 'call' }
   const bundle = encodeRequests([
     { ...common, sequence: 1, input: engine.encodeInput('call', given, true) },

@@ -102,7 +102,7 @@ t.test('an unknown or misplaced table option is refused, so that no rule is drop
     [{ uniqe: ['id'] }, /^r: a table has no option 'uniqe'/],
     [{ rows: 'disk' }, /write `storage: 'disk'`/],
   ] as const)
-    t.throws(() => outline({ r: table(1, { id: z.int() }, { key: 'id', ...options } as { key: 'id' }) }), {
+    t.throws(() => outline({ r: table(1, { id: z.int() }, { key: 'id', ...(options as object) }) }), {
       code: 'STORE_DEFINITION_INVALID',
       message,
     })

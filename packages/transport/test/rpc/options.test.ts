@@ -44,4 +44,10 @@ t.test('two APIs with one key, or one with the server’s own, are a TypeError t
 t.test('a mechanism refuses an option that it would ignore', async (t) => {
   const misspelled = { mechanism: 'SCRAM-SHA-256', credentialOf: () => undefined, iterations: 4_096 } as const
   t.throws(() => scramMechanism(misspelled), { name: 'TypeError', message: /unknown option 'iterations'/ })
+  class Users {
+    readonly mechanism = 'SCRAM-SHA-256'
+    readonly known = new Map()
+    readonly credentialOf = (user: string) => this.known.get(user)
+  }
+  t.equal(scramMechanism(new Users()).name, 'SCRAM-SHA-256', 'an instance has fields of its own')
 })

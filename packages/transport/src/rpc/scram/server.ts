@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto'
-import { namesOf, onlyOptions } from '@quorate/base/internal'
+import { isPlainObject, namesOf, onlyOptions } from '@quorate/base/internal'
 import type { LoginMechanism, LoginStep } from '../authentication.ts'
 import { combined, digest, isSame, keyed, type ScramCredential, type ScramMechanism } from './keys.ts'
 import { readAttributes, readBase64, ScramError, toBase64, unescapeName } from './messages.ts'
@@ -27,7 +27,8 @@ const optionNames = namesOf<ScramServerOptions>({
 
 /** The server side of SCRAM (RFC 5802 and 7677). The principal is `User:` and the user name. @throws TypeError for an unknown option */
 export function scramMechanism(options: ScramServerOptions): LoginMechanism {
-  onlyOptions('scramMechanism', options, optionNames)
+  // An instance has fields of its own.
+  if (isPlainObject(options)) onlyOptions('scramMechanism', options, optionNames)
   const {
     mechanism,
     credentialOf,
