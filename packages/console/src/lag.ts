@@ -13,21 +13,23 @@ export function partitionLag(committed: number | null, range: LogRange | null): 
 }
 
 /** The lag of a group in all its partitions. */
-export function totalLag(partitions: readonly Lag[]): Lag {
+export function totalLag<Row extends Lag>(rows: readonly Row[], isCommitted: (row: Row) => boolean): Lag {
   // An offset that was committed beyond the end must not hide the lag of other partitions.
   const sum = (lags: readonly (number | null)[]): number | null =>
     lags.length === 0 || lags.includes(null)
       ? null
       : lags.reduce((total: number, lag) => total + Math.max(0, lag!), 0)
-  const maxLag = sum(partitions.map((one) => one.maxLag))
-  return { lag: maxLag === null ? null : sum(partitions.flatMap(({ lag }) => lag ?? [])), maxLag }
+  return {
+    lag: sum(rows.filter(isCommitted).map(({ lag }) => lag)),
+    maxLag: sum(rows.map(({ maxLag }) => maxLag)),
+  }
 }
 
-/** One number, or the bounds if a partition without a commit has records. Undefined if the lag is unknown. */
+/** One number, or the bounds that are known. Undefined if none is. */
 export function lagText(
   { lag, maxLag }: Lag,
   format: (count: number) => string = String,
 ): string | undefined {
-  if (maxLag === null) return undefined
+  if (maxLag === null) return lag === null ? undefined : `at least ${format(lag)}`
   return (lag ?? 0) === maxLag ? format(maxLag) : `${format(lag ?? 0)} to ${format(maxLag)}`
 }

@@ -111,7 +111,7 @@ export interface RecordsPage {
   readonly older: number | null
 }
 
-/** Both are null if an offset of the log is unknown. */
+/** Each is null if it needs the offsets of a partition without a leader. */
 export interface Lag {
   /** The offsets after the committed ones. Null if none is committed. */
   readonly lag: number | null

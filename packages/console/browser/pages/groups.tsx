@@ -127,7 +127,7 @@ function lagOf(lag: Lag): string {
 }
 
 function Bounds({ rows }: { readonly rows: readonly Lag[] }) {
-  if (rows.every(({ lag, maxLag }) => (lag ?? 0) === (maxLag ?? 0))) return null
+  if (rows.every(({ lag, maxLag }) => maxLag === null || (lag ?? 0) === maxLag)) return null
   return (
     <p class="muted">
       A lag is a range while a partition has records and no committed offset, because the consumers choose

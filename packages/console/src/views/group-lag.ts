@@ -61,7 +61,7 @@ export async function withLag(
       coordinator,
       memberCount,
       topics,
-      ...totalLag(isPartial ? [] : rows),
+      ...totalLag(isPartial ? [] : rows, ({ committed }) => committed !== null),
     }
     return { summary, members, rows, isPartial }
   })

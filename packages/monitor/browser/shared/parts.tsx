@@ -132,7 +132,7 @@ export function Pager({
   )
 }
 
-type InputProps = InputHTMLAttributes<HTMLInputElement> & {
+type InputProps = InputHTMLAttributes & {
   /** The value in the page's address. */
   readonly wanted: string | undefined
   /** The text that the field has put into the address last. The user may have typed on since. */

@@ -12,7 +12,7 @@ function escaped<Children>(children: Children): Children {
   if (Array.isArray(children)) return children.map(escaped) as Children
   if (typeof children !== 'string') return children
   return children.replaceAll(
-    /[\u202A-\u202E\u2066-\u2069]/g,
-    (char) => `\\u${char.charCodeAt(0).toString(16)}`,
+    /\p{Bidi_Control}/gu,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
   ) as Children
 }

@@ -1,5 +1,5 @@
 /** Control characters, Unicode line separators, and the controls that reorder text. */
-const unsafe = /[\p{Cc}\u2028\u2029\u202A-\u202E\u2066-\u2069]/gu
+const unsafe = /[\p{Cc}\u2028\u2029\p{Bidi_Control}]/gu
 
 /** Makes text safe as part of one line of a terminal. The escapes are JSON's, so JSON output keeps its meaning. */
 export function escapeControls(text: string): string {

@@ -42,6 +42,10 @@ t.test('dev creates topics on first use, and --data retains them across a restar
   t.match(await command('topics', 'create', 'invoices'), { code: 0, stdout: /^created invoices/ })
   t.match(await command('describe', 'quorum'), { code: 0, stdout: /^ +0 +leader .* 127\.0\.0\.1:\d+ /m })
   t.notMatch((await command('describe')).stdout, /node-\d|TRANSPORT_/)
+  t.match(await command('quorum', 'add-voter', '1', second.brokers[0]!, '--timeout-ms', '1'), {
+    code: 1,
+    stderr: /lists only itself/,
+  })
   t.match(await command('kept-logs', 'list'), { code: 0 })
   await second.running.kill()
 })

@@ -108,7 +108,7 @@ t.test('the console of quorate dev', { skip: skipWithout('chromium'), timeout: 3
   })
 
   await t.test('no text can reorder a page', async (t) => {
-    const text = 'pay \u202E05 EUR'
+    const text = 'pay \u202E05 \u200F\u061C EUR'
     await producer.send({ topic: 'text', messages: [{ key: text, value: text, headers: { [text]: text } }] })
     await admin.setOffsets({ groupId: text, topic: 'text', partitions: [{ partition: 0, offset: '0' }] })
     for (const path of [
@@ -119,8 +119,8 @@ t.test('the console of quorate dev', { skip: skipWithout('chromium'), timeout: 3
       await open(path)
       await row(/EUR|text-0/).waitFor()
       const shown = await page.locator('main').textContent()
-      t.match(shown, 'pay \\u202e05 EUR', path)
-      t.notMatch(shown, '\u202E', path)
+      t.match(shown, 'pay \\u202e05 \\u200f\\u061c EUR', path)
+      t.notMatch(shown, /\p{Bidi_Control}/u, path)
     }
   })
 

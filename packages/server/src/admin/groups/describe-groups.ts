@@ -155,7 +155,7 @@ function withLag(group: Described, ranges: Ranges): Group {
     const range = ranges.get(row.topic)?.get(row.partition) ?? null
     return { ...row, endOffset: range?.[1] ?? null, ...partitionLag(row.committedOffset, range), memberId }
   }).toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
-  return { ...group, ...totalLag(partitions), partitions }
+  return { ...group, ...totalLag(partitions, ({ committedOffset }) => committedOffset !== null), partitions }
 }
 
 function emptyRow(topic: string, partition: number): Row {
