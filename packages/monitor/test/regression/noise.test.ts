@@ -38,10 +38,11 @@ t.test('the overview has one row for a problem that several nodes report', async
   )
 })
 
-function commandsWith(running: number): string {
+function commandsWith(running: number, away = [3]): string {
   const members = [1, 2, 3].map((id) => ({ id, isVoter: true, offset: id <= running ? 1 : undefined }))
+  const problems = away.map((nodeId) => ({ code: 'STORE_VOTER_AWAY', details: { nodeId } }))
   return storeActions(
-    { members, problems: [{ code: 'STORE_NO_LEADER' }] } as unknown as StoreStatus,
+    { members, problems: [...problems, { code: 'STORE_NO_LEADER' }] } as unknown as StoreStatus,
     undefined,
   )
     .map(({ command }) => command)
@@ -51,6 +52,7 @@ function commandsWith(running: number): string {
 t.test('without a majority, the overview offers a recovery instead of the removal of a voter', async (t) => {
   t.match(commandsWith(2), 'remove-voter 3')
   t.notMatch(commandsWith(2), 'store recover')
+  t.notMatch(commandsWith(2, []), 'remove-voter', 'a voter that only restarts')
   t.match(commandsWith(1), 'store recover')
   t.notMatch(commandsWith(1), /remove-voter|accept-data-loss/)
 })
