@@ -59,3 +59,13 @@ t.test(
     t.equal(await warningsOf({ id: anonymousObserver, joins: true }), '')
   },
 )
+
+t.test('a node that joins says so, and is thus not taken for a bootstrap voter with its id', async (t) => {
+  const clock = manualClock()
+  const options = memoryQuorum({ clock }).node(3)
+  const send = t.capture(options.transport, 'request', options.transport.request.bind(options.transport))
+  await using _ = openRaft({ ...options, stateMachine, joins: true })
+  await clock.advance(1_000)
+  const fetches = send.args().flatMap(([, request]) => (request.type === 'fetch' ? [request.isJoiner] : []))
+  t.same(new Set(fetches), new Set([true]))
+})

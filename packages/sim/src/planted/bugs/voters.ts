@@ -106,10 +106,6 @@ export const voterBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'treats a disk that joined later as a voter whose disk is unknown',
-    edits: [{ file: 'options.ts', find: 'isJoiner: joins', replace: 'isJoiner: false' }],
-  },
-  {
     name: 'keeps leading after its removal is committed',
     edits: [
       {
