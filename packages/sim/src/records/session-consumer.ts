@@ -58,7 +58,7 @@ export class SessionConsumer {
       // Now and then it ignores its throttle time.
       if (!isCalm && monitor.nowMs < link.throttledUntilMs && random.chance(0.9)) continue
       link.isFetching = true
-      broker.host.enter(() => void this.#fetch(broker, link, isCalm))
+      broker.host.enter(() => void this.#fetch(broker, link))
     }
   }
 
@@ -79,20 +79,15 @@ export class SessionConsumer {
     broker.host.enter(() => connection.close())
   }
 
-  async #fetch(broker: KafkaBroker, link: Link, isCalm: boolean): Promise<void> {
-    const response = await broker.handle(
-      Fetch,
-      this.#version,
-      this.#nextRequest(link, isCalm),
-      link.connection,
-    )
+  async #fetch(broker: KafkaBroker, link: Link): Promise<void> {
+    const response = await broker.handle(Fetch, this.#version, this.#nextRequest(link), link.connection)
     link.isFetching = false
     if (this.#links.get(broker) !== link || !broker.host.isCurrent) return
     if (response === undefined) this.#disconnect(broker)
     else this.#options.monitor.check(() => this.#receive(broker, link, response))
   }
 
-  #nextRequest(link: Link, isCalm: boolean): Encodable<typeof Fetch.request> {
+  #nextRequest(link: Link): Encodable<typeof Fetch.request> {
     const { random, fetchTimeoutMs } = this.#options
     const { sent, assigned, sessionId, sessionEpoch } = link
     link.sent = new Map(Array.from(assigned, (partition) => [partition, this.#positionOf(partition)]))
@@ -103,7 +98,7 @@ export class SessionConsumer {
       sessionEpoch,
       maxWaitMs: Math.ceil(random.pick([0, 0.25, 0.5]) * fetchTimeoutMs),
       minBytes: random.pick([1, 1, 500]),
-      maxBytes: isCalm ? 1e9 : random.pick([1, 1_000, 1e9]),
+      maxBytes: random.pick([1, 1_000, 1e9]),
       topics: moved.map(([{ topicName, id }, fetchOffset]) => ({
         topic: topicName,
         topicId: id.topicId,
